@@ -2,27 +2,27 @@
 #
 # Its files are compiled once more: each function gets a section of its own, so that the linker drops what is not used
 # with the libraries that it would need. fmt and spdlog are header-only here, since Debian has them as shared libraries only.
-set(names_base asio_impl async/deadline clock compression
-  crypto/certificate crypto/crypto error log system/file system/host_port system/local_addresses
-  text/table text/text)
-set(names_model noun quote sealed types)
-set(names_documents formats/format formats/format_check formats/format_env formats/format_yaml formats/yaml_cpp_workarounds
-  keys/flat_json keys/flat_keys keys/flat_properties keys/flat_scalar keys/flat_toml keys/flat_yaml keys/nested_keys
-  keys/properties_text keys/document_tree keys/env_keys keys/key_text_env keys/merged_document keys/source_selection
-  settings/yaml_fields)
-set(names_contract cluster/instances common configs/configs configs/published configs/watch operation record type)
-set(names_client call changes difference failover token_source)
-set(names_agent action agent atomic_file config_watcher configs content content_trial environment_variables
-  kubernetes/api kubernetes/managed_object kubernetes/managed_objects kubernetes/object_data kubernetes/pod_template
-  kubernetes/resource kubernetes/workload_status last_copy managed_files merged_configs named_processes outcomes
-  process_group program reporter server_pool settings template)
+set(names_base asio_impl async/deadline clock compression crypto/certificate crypto/crypto error log system/file
+  system/host_port system/local_addresses text/table text/text)
+set(names_model encrypted_content noun quote types)
+set(names_documents edit/key_editor_env formats/format formats/format_check formats/format_env formats/format_yaml
+  formats/yaml_cpp_workarounds keys/document_tree keys/env_keys keys/flat_keys keys/json_tree keys/nested_keys
+  keys/properties_parser keys/properties_text keys/scalars keys/toml_tree keys/yaml_tree merge/merged_document
+  merge/source_selection settings/yaml_fields)
+set(names_contract cluster/instances codec common configs/configs configs/publish_response configs/watch operation
+  record)
+set(names_api_client call delta_read failover token_source watch)
+set(names_agent action agent atomic_file config_set config_watcher content disk_cache environment_variables
+  fallback_tracker file_manager kubernetes/kubernetes_client kubernetes/managed_object kubernetes/object_data
+  kubernetes/object_reconciler kubernetes/pod_template kubernetes/resource kubernetes/workload_status merged_configs
+  output_tracker process_group process_lookup program_runner server_pool settings status_reporter template)
 set(names_http beast_impl client/client client/url message/dictionary message/request_response message/response_head
   transport/channel_binding transport/static_build)
-set(names_cli address administration/credentials cli clients/agent clients/agent_options clients/run complete completion
-  help_format option_advice option_checks session signals suggestion table_output terminal translated usage_errors verbs
-  yaml)
+set(names_cli address cli clients/agent clients/agent_options clients/run completion completion_engine credential_store
+  deferred_signals help_formatter i18n option_advice option_validators session structured_output suggestion table_output
+  terminal usage_errors verb_aliases)
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
-foreach(folder base model documents contract client client/agent net/http cli)
+foreach(folder base model documents contract api_client agent net/http cli)
   get_filename_component(name ${folder} NAME)
   list(TRANSFORM names_${name} REPLACE "(.+)" "${PROJECT_SOURCE_DIR}/src/${folder}/\\1.cc" OUTPUT_VARIABLE files)
   list(APPEND sources ${files})

@@ -11,11 +11,12 @@ set(CC_FOLDERS
   base
   model
   documents documents/lint documents/schema
-  net/http net/curl net/grpc net/monitor
-  store/proto store/state store/consensus store/view store/sealing
+  net/http net/curl net/grpc
+  monitoring
+  store/proto store/state store/consensus store/view store/encryption
   contract
   server/identity server/ldap server/archive server/redis server/backup server/notifications server/service server/api server/node
-  client client/agent client/importers
+  api_client agent importers
   operations/deploy operations/playground
   cli)
 
@@ -27,28 +28,28 @@ set(CC_LAYER_schema base model documents lint)
 set(CC_LAYER_http base model)
 set(CC_LAYER_curl base)
 set(CC_LAYER_grpc base model http)
-set(CC_LAYER_monitor base model documents)
+set(CC_LAYER_monitoring base model documents)
 set(CC_LAYER_proto "")
 set(CC_LAYER_state base model documents proto)
 set(CC_LAYER_consensus base model proto)
 set(CC_LAYER_view base model)
-set(CC_LAYER_sealing base model documents)
+set(CC_LAYER_encryption base model documents)
 set(CC_LAYER_contract base model documents lint http)
 set(CC_LAYER_identity base model)
 set(CC_LAYER_ldap base)
 set(CC_LAYER_archive base model state)
 set(CC_LAYER_redis base model state)
-set(CC_LAYER_backup base model curl proto state sealing)
-set(CC_LAYER_notifications base model documents curl state sealing identity)
-set(CC_LAYER_service base model documents lint schema proto state consensus view sealing identity ldap archive redis notifications contract)
-set(CC_LAYER_api base model documents http curl grpc proto state consensus view sealing identity ldap archive redis notifications service lint contract)
-set(CC_LAYER_node base model documents http curl grpc monitor proto state consensus view sealing identity ldap archive redis backup notifications service api contract)
-set(CC_LAYER_client base model http contract)
-set(CC_LAYER_agent base model documents http contract client)
-set(CC_LAYER_importers base model documents http curl contract client)
-set(CC_LAYER_deploy base model documents monitor backup)
+set(CC_LAYER_backup base model curl proto state encryption)
+set(CC_LAYER_notifications base model documents curl state encryption identity)
+set(CC_LAYER_service base model documents lint schema proto state consensus view encryption identity ldap archive redis notifications contract)
+set(CC_LAYER_api base model documents http curl grpc proto state consensus view encryption identity ldap archive redis notifications service lint contract)
+set(CC_LAYER_node base model documents http curl grpc monitoring proto state consensus view encryption identity ldap archive redis backup notifications service api contract)
+set(CC_LAYER_api_client base model http contract)
+set(CC_LAYER_agent base model documents http contract api_client)
+set(CC_LAYER_importers base model documents http curl contract api_client)
+set(CC_LAYER_deploy base model documents monitoring backup)
 set(CC_LAYER_playground base model deploy)
-set(CC_LAYER_cli base model documents lint schema http monitor identity backup node agent importers deploy playground contract client)
+set(CC_LAYER_cli base model documents lint schema http monitoring identity backup node agent importers deploy playground contract api_client)
 
 set(CC_EXTERNAL_base spdlog/ sodium openssl/ boost/asio/ssl archive.h archive_entry.h boost/process zlib zstd unicode/)
 set(CC_EXTERNAL_model absl/)
@@ -57,11 +58,11 @@ set(CC_EXTERNAL_schema re2/)
 set(CC_EXTERNAL_http boost/beast openssl/ boost/asio/ssl zlib)
 set(CC_EXTERNAL_curl curl/ openssl/)
 set(CC_EXTERNAL_grpc nghttp2/ openssl/)
-set(CC_EXTERNAL_monitor prometheus/)
+set(CC_EXTERNAL_monitoring prometheus/)
 set(CC_EXTERNAL_state SQLiteCpp/ sqlite3)
 set(CC_EXTERNAL_consensus openssl/ boost/asio/ssl google/protobuf/io/)
 set(CC_EXTERNAL_view absl/)
-set(CC_EXTERNAL_sealing sodium)
+set(CC_EXTERNAL_encryption sodium)
 set(CC_EXTERNAL_identity sodium openssl/ cjose/ zxcvbn crypt.h)
 set(CC_EXTERNAL_ldap ldap.h openldap.h openssl/)
 set(CC_EXTERNAL_archive pqxx zlib)

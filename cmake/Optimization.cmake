@@ -8,44 +8,38 @@
 # The lists come from profiles: docs/developers/development.md#optimization. Paths are below src/, without ".cc".
 option(CC_OPTIMIZE_ALL "Optimize all files, as in the packages" OFF)
 
-set(CC_HOT_FILES
-  base/* model/*
-  documents/formats/*
-  net/http/beast_impl net/http/connection* net/http/router net/http/server net/http/message/* net/http/transport/*
-  net/grpc/* net/monitor/request_counts
-  store/view/*
-  store/state/state store/state/cluster_clock store/state/apply/apply store/state/apply/apply_configs
-  store/state/apply/audit_shares
-  store/state/apply/apply_context store/state/apply/apply_cursor store/state/apply/change_log
-  store/state/apply/change_rules store/state/apply/compressed_contents store/state/apply/conflicts
-  store/state/apply/idempotency_keys store/state/apply/release_rows store/state/sqlite/database
-  store/state/sqlite/checksum store/state/sqlite/deferred_writes store/state/sqlite/page_checksums
-  store/state/sqlite/startup_load
-  store/state/apply/apply_keyring store/state/apply/leader_time store/state/schemas/apply_schemas
-  store/consensus/* store/sealing/*
-  server/identity/*
-  server/service/cluster/raft_group server/service/secrets/content_encryption server/service/secrets/secret_visibility
-  server/service/secrets/open_secrets
-  server/service/access/rate_limits server/service/access/sessions server/service/answer_* server/service/authorization
-  server/service/await_log server/service/checks/content_check server/service/checks/lint_and_schema_policy
-  server/service/cluster/cluster_instances server/service/cluster/instance_*
-  server/service/cluster/instances server/service/cluster/settled server/service/configs/command_conversion
-  server/service/configs/config_lookup server/service/configs/configs server/service/configs/property_sources
-  server/service/context server/service/current server/service/propose server/service/recently_touched
-  server/service/watch
-  server/api/authentication server/api/request_fingerprint server/api/shared_response server/api/native/handler
-  server/api/forwarding server/api/session_cookie server/api/native/body_check server/api/native/long_poll server/api/native/serve
-  server/api/native/responses server/api/native/configs/configs server/api/native/configs/merged
-  server/api/apollo/namespace server/api/apollo/spellings
-  server/api/native/configs/watch server/api/apollo/configs server/api/consul/read server/api/nacos/payload
-  server/api/apollo/request server/api/consul/request server/api/spring/request)
+set(CC_HOT_FILES base/* documents/formats/* model/* monitoring/request_stats net/grpc/* net/http/beast_impl
+  net/http/connection* net/http/message/* net/http/router net/http/server net/http/transport/*
+  server/api/apollo/case_variants server/api/apollo/configs server/api/apollo/namespace server/api/apollo/request
+  server/api/authentication server/api/cached_response server/api/consul/read server/api/consul/request
+  server/api/forwarding server/api/nacos/payload server/api/native/body_check server/api/native/configs/configs
+  server/api/native/configs/merged server/api/native/configs/watch server/api/native/handler server/api/native/long_poll
+  server/api/native/responses server/api/native/route_registry server/api/request_fingerprint server/api/session_cookie
+  server/api/spring/request server/identity/* server/service/access/rate_limiter server/service/access/session_cache
+  server/service/authorization server/service/await_log server/service/checks/content_check
+  server/service/checks/content_policy server/service/cluster/propagation server/service/cluster/raft_cluster
+  server/service/configs/command_conversion server/service/configs/configs server/service/context
+  server/service/freshness server/service/instances/instance_codec server/service/instances/instance_queries
+  server/service/instances/instance_record server/service/instances/instance_registry
+  server/service/instances/instance_tracking server/service/propose server/service/reads/config_lookup
+  server/service/reads/property_sources server/service/recent_commits server/service/response_cache
+  server/service/response_key server/service/secrets/content_encryption server/service/secrets/secret_access
+  server/service/secrets/secret_visibility server/service/watch store/consensus/* store/encryption/*
+  store/state/apply/apply store/state/apply/apply_configs store/state/apply/apply_context store/state/apply/apply_cursor
+  store/state/apply/apply_keyring store/state/apply/audit_quotas store/state/apply/change_log
+  store/state/apply/change_rules store/state/apply/conflicts store/state/apply/idempotency_store
+  store/state/cluster_clock store/state/commands/leader_time store/state/schemas/apply_schemas
+  store/state/sqlite/checksum store/state/sqlite/database store/state/sqlite/deferred_writes
+  store/state/sqlite/page_checksums store/state/state store/state/tables/compressed_contents
+  store/state/tables/identity_rows store/state/tables/release_rows store/view/*)
 
 set(CC_WARM_FILES
-  documents/diff/* documents/keys/* documents/lint/* documents/schema/*
-  store/state/index/* store/state/queries/key_range store/state/queries/queries_audit store/state/queries/queries_history
+  documents/diff/* documents/edit/* documents/keys/* documents/lint/* documents/merge/* documents/promote/*
+  documents/schema/* documents/search/*
+  store/state/index/* store/state/queries/address_range store/state/queries/queries_audit store/state/queries/queries_history
   store/state/queries/queries_search server/service/configs/compare
-  contract/operation contract/record contract/type contract/configs/published contract/configs/releases
-  server/node/admission server/node/io_thread server/node/state_machine server/node/wake_up_policy)
+  contract/operation contract/record contract/codec contract/configs/publish_response contract/configs/releases
+  server/node/admission server/node/io_thread server/node/state_machine server/node/preemption_policy)
 
 foreach(level HOT WARM)
   set(CC_${level}_SOURCES "")

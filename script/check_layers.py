@@ -19,12 +19,12 @@ ONE_WAY = [
 ]
 
 # Services and protocols open secrets for a caller. These files may get at them in another way, for these reasons.
-UNGUARDED = re.compile(r"unchecked_bytes\(|sealing::decrypt_(draft|values)\(|keyring_?(\.|->)decrypt\(")
+UNGUARDED = re.compile(r"unchecked_bytes\(|encryption::decrypt_(draft|values)\(|keyring_?(\.|->)decrypt\(")
 SERVES_CALLERS = ("src/server/service/", "src/server/api/")
 MAY_BE_UNGUARDED = (
     "src/server/service/secrets/",
-    "src/server/service/configs/flat_config_cache.cc",  # parses for all callers; get() opens for each
-    "src/server/service/configs/explain.cc",  # one value, after try_reveal()
+    "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get() opens for each
+    "src/server/service/history/explain.cc",  # one value, after try_reveal()
     "src/server/service/configs/drafts.cc",  # checksums for a list, which masks them
     "src/server/service/gray/rollouts.cc",  # the contents of a command, for comparisons
     "src/server/service/change_requests/",  # the same
@@ -146,7 +146,7 @@ def main():
                     complaints.append(f"{name}:{number}: use {instead}")
             if name.startswith(SERVES_CALLERS) and not is_test and not name.startswith(MAY_BE_UNGUARDED):
                 if UNGUARDED.search(line):
-                    complaints.append(f"{name}:{number}: use src/server/service/secrets/open_secrets.h")
+                    complaints.append(f"{name}:{number}: use src/server/service/secrets/secret_access.h")
         if not OWN_SENTENCES.search(name):
             for found in FINISHED_SENTENCE.finditer(path.read_text()):
                 number = found.string.count("\n", 0, found.start()) + 1

@@ -17,7 +17,7 @@ CREATE TABLE position (
 ) STRICT;
 INSERT INTO position VALUES (1, 0, 0, 0, '', 1, 0);
 
--- src/store/state/sqlite/timeline.h. The last row is the current timeline.
+-- src/store/state/restore/timeline.h. The last row is the current timeline.
 CREATE TABLE timeline (
   number INTEGER PRIMARY KEY,
   id TEXT NOT NULL,
@@ -59,7 +59,7 @@ CREATE TABLE number_floor (
 INSERT INTO number_floor VALUES (1, 0, 0, 0);
 
 -- The outcomes of requests, for idempotency keys, oldest first; sequences have no gaps. A map in memory finds them
--- (src/store/state/apply/idempotency_keys.h): an index over random ids would write one page for each request.
+-- (src/store/state/apply/idempotency_store.h): an index over random ids would write one page for each request.
 CREATE TABLE answered (
   sequence INTEGER PRIMARY KEY,
   actor TEXT NOT NULL,
@@ -121,7 +121,7 @@ CREATE TABLE config (
   created INTEGER NOT NULL DEFAULT 0,  -- the revision of its first release since the last deletion
   flags INTEGER NOT NULL DEFAULT 0     -- a number that clients store with it
 ) STRICT, WITHOUT ROWID;
--- The change feed reads releases in their own order (src/store/state/feed/projection_feed.h), and needs their keys.
+-- The change feed reads releases in their own order (src/store/state/feed/change_feed.h), and needs their keys.
 CREATE UNIQUE INDEX config_by_number ON config (number);
 
 -- Releases and tombstones, in order of commit; the oldest versions of a config are deleted. A tombstone has the version
@@ -153,7 +153,7 @@ CREATE TABLE release (
 ) STRICT;
 CREATE INDEX release_of_config ON release (config, version);
 
--- The larger contents of releases without encrypted parts: src/store/state/apply/compressed_contents.h. The rows differ
+-- The larger contents of releases without encrypted parts: src/store/state/tables/compressed_contents.h. The rows differ
 -- between nodes.
 CREATE TABLE compressed_content (
   id INTEGER PRIMARY KEY,       -- release.id
@@ -223,7 +223,7 @@ CREATE TABLE draft (
   secret INTEGER NOT NULL DEFAULT 0  -- its config becomes secret when it is published
 ) STRICT;
 
--- The keyring that encrypts secret configs and drafts: src/store/sealing/keyring.h. One row, from the first command on.
+-- The keyring that encrypts secret configs and drafts: src/store/encryption/keyring.h. One row, from the first command on.
 CREATE TABLE keyring (
   number INTEGER PRIMARY KEY,  -- grows with each change, and with each command that may have used an older key
   wrapped BLOB NOT NULL        -- empty after a restore with another encryption key, until the leader replaces it
@@ -464,7 +464,7 @@ CREATE TABLE access_key (
   secrets INTEGER NOT NULL,            -- reads secret configs
   delegated INTEGER NOT NULL,          -- created with the role `keys`: valid only while its creator has its permissions
   name TEXT NOT NULL,
-  last_used INTEGER NOT NULL,          -- 0: never. The nodes know later uses: server/service/access/key_uses.h
+  last_used INTEGER NOT NULL,          -- 0: never. The nodes know later uses: server/service/access/key_usage.h
   warned INTEGER NOT NULL              -- the audit log has its record key.expiring
 ) STRICT, WITHOUT ROWID;
 
@@ -479,7 +479,7 @@ CREATE INDEX revoked_token_of_user ON revoked_token (user);
 CREATE INDEX revoked_token_by_expiry ON revoked_token (expires);
 
 -- === Audit log ===
--- Two tables share the ids. src/store/state/apply/audit_shares.h says which rows are deleted.
+-- Two tables share the ids. src/store/state/apply/audit_quotas.h says which rows are deleted.
 
 -- Changes.
 CREATE TABLE audit (
@@ -523,7 +523,7 @@ CREATE TABLE audit_share (
   oldest INTEGER NOT NULL  -- none of them has a lower id
 ) STRICT, WITHOUT ROWID;
 
--- The last record that each node has sent from its journal: src/server/service/cluster/audit_journal.h.
+-- The last record that each node has sent from its journal: src/server/service/audit/audit_journal.h.
 CREATE TABLE journal_position (
   node TEXT PRIMARY KEY,
   journal TEXT NOT NULL,

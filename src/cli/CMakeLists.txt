@@ -3,7 +3,7 @@ find_library(CC_BOOST_LOCALE libboost_locale.a REQUIRED)
 cc_library(cli EXTERNAL CLI11::CLI11 ${CC_BOOST_LOCALE} cc_icu PRECOMPILED <CLI/CLI.hpp>)
 target_compile_definitions(cc_cli PRIVATE CC_VERSION="${PROJECT_VERSION}")
 
-# po/zh_CN.po: what src/cli/translated.h finds.
+# po/zh_CN.po: what src/cli/i18n.h finds.
 find_program(CC_MSGFMT msgfmt REQUIRED)
 file(GLOB translations CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/po/*.po)
 set(catalogs "")

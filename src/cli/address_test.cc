@@ -7,12 +7,12 @@ namespace {
 
 TEST(RequestOfConfig, EncodesEachSegmentAndKeepsTheSlashesOfTheName) {
   const ConfigAddress address{"prod", "订单 service", "default", "conf.d/a b?.yaml"};
-  EXPECT_EQ(client::make_request(contract::kReadConfig, {address}).target,
+  EXPECT_EQ(api_client::make_request(contract::kReadConfig, {address}).target,
             "/v1/configs/prod/%E8%AE%A2%E5%8D%95%20service/default/conf.d/a%20b%3F.yaml");
 }
 
 TEST(RequestOfConfig, OmitsEmptyParametersAndEncodesOthers) {
-  EXPECT_EQ(client::make_request(contract::kListConfigs, {.search_text = "a&b=c/d", .page = {.limit = 10}}).target,
+  EXPECT_EQ(api_client::make_request(contract::kListConfigs, {.search_text = "a&b=c/d", .page = {.limit = 10}}).target,
             "/v1/configs?q=a%26b%3Dc%2Fd&limit=10");
 }
 

@@ -1,7 +1,7 @@
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/language.h"
-#include "cli/typed_names.h"
+#include "cli/name_validation.h"
 
 namespace cc::cli {
 namespace {

@@ -10,15 +10,15 @@
 
 #include "base/text/table.h"
 #include "cli/completion.h"
-#include "cli/help_format.h"
+#include "cli/help_formatter.h"
 #include "cli/option_advice.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "cli/usage_errors.h"
-#include "cli/verbs.h"
+#include "cli/verb_aliases.h"
 
 namespace cc::cli {
 namespace {

@@ -31,7 +31,7 @@ struct ProgramSpec {
   std::span<const CommandGroup> groups;
   std::string options_footer{}, help_footer{};   // for `help options`, and for the end of --help; each line ends with "\n"
   std::string default_command{};  // the default command, if the first word is an option; empty: none
-  // See cli/typed_names.h. nullptr: names are not checked.
+  // See cli/name_validation.h. nullptr: names are not checked.
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;
   Error (*add_name_suggestion)(Session& session, const CLI::App& command, Error error) = nullptr;
 };

@@ -5,13 +5,13 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/complete.h"
-#include "cli/option_checks.h"
+#include "cli/completion_engine.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
 #include "contract/identity/users.h"
-#include "contract/places/applications.h"
-#include "contract/places/environments.h"
+#include "contract/scopes/applications.h"
+#include "contract/scopes/environments.h"
 
 namespace cc::cli {
 namespace {
@@ -57,7 +57,7 @@ class CompletionClient {
   std::vector<std::string> list_names(const NameListOperation<Request>& list, const Request& request) {
     std::vector<std::string> out;
     if (!client_) return out;
-    const auto page = client::call(*client_, list, request);
+    const auto page = api_client::call(*client_, list, request);
     if (!page) return out;
     for (const NamedItem& item : page->items)
       out.push_back(item.address.empty() ? item.name : item.address);

@@ -10,7 +10,7 @@
 #include <boost/locale/message.hpp>
 
 #include "base/text/text.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "embedded/translations.h"
 
 namespace cc::cli {

@@ -5,7 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/system/file.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -14,11 +14,11 @@
 #include "base/error_json.h"
 #include "base/text/text.h"
 #include "cli/option_advice.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/yaml.h"
+#include "cli/i18n.h"
+#include "cli/structured_output.h"
 #include "contract/configs/check.h"
 #include "contract/configs/watch.h"
 #include "contract/gray/rollouts.h"
@@ -32,7 +32,7 @@ namespace cc::cli {
 namespace {
 
 namespace json = boost::json;
-using client::Failover;
+using api_client::Failover;
 using std::chrono::milliseconds;
 
 constexpr std::string_view kDefaultServer = "http://127.0.0.1:8848";
@@ -128,14 +128,14 @@ Result<std::string> Session::current_server_url() {
   return urls[failover_.current_server(urls.size())];
 }
 
-Result<client::TokenSource> Session::token_source() {
+Result<api_client::TokenSource> Session::token_source() {
   TRY(std::vector<std::string> urls, server_urls());
   if (const char* env_token = getenv_non_empty("CONFIG_CENTER_TOKEN")) {
-    if (env_token == kGitHubActionsToken) return client::make_github_actions_token_source(urls.front());
-    TRYV(client::validate_token_audience(env_token, urls));
+    if (env_token == kGitHubActionsToken) return api_client::make_github_actions_token_source(urls.front());
+    TRYV(api_client::validate_token_audience(env_token, urls));
     return [token = std::string(env_token)] { return token; };
   }
-  if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE")) return client::make_file_token_source(file, std::move(urls));
+  if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE")) return api_client::make_file_token_source(file, std::move(urls));
   std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.current_server(urls.size())));
   return [credentials = credentials_, urls = std::move(urls)]() -> Result<std::string> {
     TRY(const SavedCredentials saved, credentials.load());
@@ -148,7 +148,7 @@ Result<client::TokenSource> Session::token_source() {
 }
 
 Result<std::string> Session::token() {
-  TRY(const client::TokenSource source, token_source());
+  TRY(const api_client::TokenSource source, token_source());
   return source();
 }
 
@@ -166,7 +166,7 @@ Result<TlsFiles> Session::tls_files() {
       .key_file = first_non_empty(tls_option.key_file, getenv_non_empty("CONFIG_CENTER_CERT_KEY_FILE"), saved_files.key_file)};
 }
 
-Result<http::Client> Session::make_client(const std::string& url, client::TokenSource bearer,
+Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
                                         http::TokenSelector choose_bearer) {
   TRY(const TlsFiles files, tls_files());
   auto http_client = http::Client::create({.url = url,
@@ -183,7 +183,7 @@ Result<http::Client> Session::make_client(const std::string& url, client::TokenS
 Result<http::Client*> Session::current_client() {
   if (!client_) {
     TRY(const std::string url, current_server_url());
-    TRY(client::TokenSource source, token_source());
+    TRY(api_client::TokenSource source, token_source());
     TRY(const std::string bearer, source());
     if (bearer.empty()) {
       TRY(http::TokenSelector choose, make_cluster_token_selector(url));
@@ -206,9 +206,9 @@ Result<http::TokenSelector> Session::make_cluster_token_selector(const std::stri
     if (channel.empty()) return "";
     const std::string challenge = to_base64url(random_bytes(18));
     const auto response =
-        send_request(client::make_request(contract::kProveClusterIdentity, {std::string(identity::strip_signature(token)), challenge}));
+        send_request(api_client::make_request(contract::kProveClusterIdentity, {std::string(identity::strip_signature(token)), challenge}));
     if (!response) return "";
-    const auto proof_response = client::parse_response(contract::kProveClusterIdentity, *response);
+    const auto proof_response = api_client::parse_response(contract::kProveClusterIdentity, *response);
     const bool proved =
         proof_response && constant_time_equals(proof_response->proof, identity::expected_secret_proof(token, challenge + "\n" + channel));
     return proved ? token : "";
@@ -251,7 +251,7 @@ Result<http::ClientResponse> Session::send_with_token(const std::string& bearer,
 }
 
 Result<http::ClientResponse> Session::send_to(const std::string& url, const http::ClientRequest& request) {
-  TRY(client::TokenSource source, token_source());
+  TRY(api_client::TokenSource source, token_source());
   TRY(http::Client http_client, make_client(url, std::move(source)));
   return http_client.send(request);
 }
@@ -288,7 +288,7 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
 Result<http::ClientResponse> Session::stream(http::ClientRequest request,
                                              const std::function<bool(std::string_view)>& on_bytes) {
   // Bytes that were passed on cannot be taken back, so a small read chooses the server.
-  TRYV(send(client::make_request(contract::kWhoAmI, {})));
+  TRYV(send(api_client::make_request(contract::kWhoAmI, {})));
   bool started = false;
   const auto forward = [&](std::string_view bytes) {
     started = true;
@@ -375,7 +375,7 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
   CountdownProgressBar progress(tr("searching"));
   for (page.cursor = options.cursor;;) {
     page.limit = std::min(PageRequest::kMaxItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
-    auto response = call(client::with_consistency(client::encode_request(operation, request), consistency));
+    auto response = call(api_client::with_consistency(api_client::encode_request(operation, request), consistency));
     // Only the server can check a cursor, so its error is a usage error here.
     if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&
         page.cursor == options.cursor)

@@ -14,11 +14,11 @@
 
 #include "base/result.h"
 #include "base/text/table.h"
-#include "cli/administration/credentials.h"
+#include "cli/credential_store.h"
 #include "cli/table_output.h"
-#include "client/call.h"
-#include "client/failover.h"
-#include "client/token_source.h"
+#include "api_client/call.h"
+#include "api_client/failover.h"
+#include "api_client/token_source.h"
 #include "contract/common.h"
 #include "model/page.h"
 #include "net/http/client/client.h"
@@ -79,7 +79,7 @@ class Session {
   // CONFIG_CENTER_TOKEN, that of the job if its value is "github-actions", the content of
   // CONFIG_CENTER_TOKEN_FILE, or the token that `login` saved for the server or for another one of server_urls(), which
   // belong to the same cluster. Empty: none. Refuses a token that is meant for another service.
-  Result<client::TokenSource> token_source();  // stays with the present server_urls()
+  Result<api_client::TokenSource> token_source();  // stays with the present server_urls()
   Result<std::string> token();
   // For each file: the option, the variable (such as CONFIG_CENTER_CA_FILE), or the value that `login` saved for the
   // server.
@@ -124,15 +124,15 @@ class Session {
   // --- The operations of contract/ ---
 
   template <class Request, class Response>
-  Result<client::ParsedResponse<Response>> call(const contract::Operation<Request, Response>& operation,
+  Result<api_client::ParsedResponse<Response>> call(const contract::Operation<Request, Response>& operation,
                                           const std::type_identity_t<Request>& request = {}) {
-    TRY(const http::ClientResponse response, call(client::make_request(operation, request)));
-    return client::parse_response(operation, response);
+    TRY(const http::ClientResponse response, call(api_client::make_request(operation, request)));
+    return api_client::parse_response(operation, response);
   }
 
   // Like call(); nullopt for not_found.
   template <class Request, class Response>
-  Result<std::optional<client::ParsedResponse<Response>>> call_optional(const contract::Operation<Request, Response>& operation,
+  Result<std::optional<api_client::ParsedResponse<Response>>> call_optional(const contract::Operation<Request, Response>& operation,
                                                          const std::type_identity_t<Request>& request) {
     auto found = call(operation, request);
     if (found) return *std::move(found);
@@ -143,11 +143,11 @@ class Session {
   // The items of all pages; `json` is the array of them. If there are more than options.limit, prints to standard error
   // how to continue. Leave the request's own page as it is.
   template <class Request, class Item>
-  Result<client::ParsedResponse<std::vector<Item>>> list_all(const contract::Operation<Request, Page<Item>>& operation,
+  Result<api_client::ParsedResponse<std::vector<Item>>> list_all(const contract::Operation<Request, Page<Item>>& operation,
                                                    std::type_identity_t<Request> request = {},
                                                    const ListOptions& options = {},
                                                    const ReadConsistency& consistency = {}) {
-    client::ParsedResponse<std::vector<Item>> items{};
+    api_client::ParsedResponse<std::vector<Item>> items{};
     TRY(items.json, read_pages(operation, &request, page_request(request), options, consistency));
     TRY(static_cast<std::vector<Item>&>(items),
         contract::from_json<std::vector<Item>>(items.json, contract::DecodeMode::lenient, "items"));
@@ -159,14 +159,14 @@ class Session {
   template <class Request, class Response>
   Result<> apply_change(const contract::Operation<Request, Response>& operation, const std::type_identity_t<Request>& request,
                   std::string_view action, const std::string& success_message) {
-    if (dry_run) return validate_and_print_dry_run(client::make_request(operation, request), action);
+    if (dry_run) return validate_and_print_dry_run(api_client::make_request(operation, request), action);
     TRY(const auto response, call(operation, request));
     return print(response.json, [&] { return success_message; });
   }
 
   // Prints a list; as a table with these `headers`, `to_row` returns the make_row() of an item.
   template <class Item, class ToRow>
-  Result<> print_list(const client::ParsedResponse<std::vector<Item>>& items, const std::vector<std::string>& headers,
+  Result<> print_list(const api_client::ParsedResponse<std::vector<Item>>& items, const std::vector<std::string>& headers,
                       const ToRow& to_row, std::string_view empty_message) {
     Table table(headers);
     for (const Item& item : items)
@@ -181,21 +181,21 @@ class Session {
   Result<boost::json::array> read_pages(const contract::OperationInfo& operation, const void* request,
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
-  Result<http::Client> make_client(const std::string& url, client::TokenSource bearer,
+  Result<http::Client> make_client(const std::string& url, api_client::TokenSource bearer,
                                  http::TokenSelector choose_bearer = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.
   Result<http::TokenSelector> make_cluster_token_selector(const std::string& url);
   Result<http::Client*> current_client();
   static void report_staleness(bool all_stale);
   std::string next_idempotency_key();
-  using SendResult = client::Failover::ResponseResult;
+  using SendResult = api_client::Failover::ResponseResult;
   // Calls `send_request` for the server, and for the next ones while `has_failed` is true or the response is stale.
-  SendResult send_with_failover(client::Failover::RequestKind kind, const std::function<SendResult(http::Client&)>& send_request,
+  SendResult send_with_failover(api_client::Failover::RequestKind kind, const std::function<SendResult(http::Client&)>& send_request,
                      const std::function<bool(const SendResult&)>& has_failed);
 
   CredentialStore credentials_ = CredentialStore::for_current_user();
   std::optional<http::Client> client_;
-  client::Failover failover_{0, report_staleness};
+  api_client::Failover failover_{0, report_staleness};
   bool has_sent_request_ = false;
   std::size_t change_count_ = 0;  // number of changes sent by this command
 };

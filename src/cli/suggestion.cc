@@ -4,7 +4,7 @@
 
 #include "base/text/table.h"
 #include "base/text/text.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -19,8 +19,8 @@
 #include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/table.h"
-#include "cli/signals.h"
-#include "cli/translated.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "base/text/text.h"
 #include "cli/suggestion.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -1,5 +1,5 @@
 // An operation of the HTTP API, declared once. From it come the route and the checks of the server
-// (server/api/native/serve.h), the requests of clients (client/call.h), and its part of openapi.json (openapi.h).
+// (server/api/native/route_registry.h), the requests of clients (api_client/call.h), and its part of openapi.json (openapi.h).
 #pragma once
 
 #include <array>
@@ -38,7 +38,7 @@ enum class AuthPolicy : unsigned char {
   none,                // the handler's caller is anonymous
 };
 
-// What a node that may be behind does with a request other than GET and HEAD (server/service/current.h).
+// What a node that may be behind does with a request other than GET and HEAD (server/service/freshness.h).
 enum class StaleNodePolicy : unsigned char {
   wait,    // until it is current; otherwise 503
   serve_stale,  // as for a read, with X-Config-Stale. The operation cannot propose a command

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "contract/type.h"
+#include "contract/codec.h"
 
 namespace cc::contract {
 

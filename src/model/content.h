@@ -1,5 +1,5 @@
 // The content of a release. It may be secret, so it converts to no string and cannot be compared: code that answers a
-// caller gets its bytes from server/service/secrets/open_secrets.h, which checks the permission and notes the access.
+// caller gets its bytes from server/service/secrets/secret_access.h, which checks the permission and notes the access.
 #pragma once
 
 #include <concepts>

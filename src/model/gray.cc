@@ -13,7 +13,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/errors.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 
 namespace cc {
 namespace {

@@ -8,7 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 
 namespace cc {
 namespace {

@@ -183,7 +183,7 @@ struct Application {
   std::optional<Timestamp> last_changed_at{};  // not stored; in lists: the last change of a config that the caller may read
   bool operator==(const Application&) const = default;
 };
-// Patterns for environment-specific keys (documents/keys/property_pattern.h), for one application or for all.
+// Patterns for environment-specific keys (documents/keys/key_patterns.h), for one application or for all.
 struct EnvironmentKeys {
   std::string application;  // "" for all
   std::vector<std::string> patterns;

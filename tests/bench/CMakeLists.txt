@@ -12,7 +12,7 @@ target_precompile_headers(nacos_load REUSE_FROM cc_base)
 # Part of the normal build, because tests/integration/test_http_load.py runs it. Only the code that generates the load
 # is optimized. It is linked first, so that its copies of templates are the ones kept.
 set(directory ${CMAKE_CURRENT_SOURCE_DIR}/http_load)
-set(tested ${directory}/latencies.cc ${directory}/reply_reader.cc)
+set(tested ${directory}/load_stats.cc ${directory}/reply_reader.cc)
 set(generator ${tested} ${directory}/load.cc ${directory}/load_connections.cc)
 file(GLOB commands CONFIGURE_DEPENDS ${directory}/main.cc ${directory}/bench_*.cc)
 cc_together(generator http_load_generator)

@@ -1,6 +1,6 @@
 """With all files and settings of an observer, no change is made in another's name: decision 0070.
 
-src/store/state/apply/observer_commands_test.cc tries each command of the log."""
+src/store/state/commands/observer_commands_test.cc tries each command of the log."""
 
 import json
 import os

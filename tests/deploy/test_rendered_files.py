@@ -46,7 +46,7 @@ def certificate(tmp_path_factory):
 
 @pytest.mark.parametrize("file", golden.files(), ids=str)
 def test_files_with_secrets_are_readable_by_one_user(file):
-    # As the secrets of tests are called, in src/operations/deploy/test_installation.cc.
+    # As the secrets of tests are called, in src/operations/deploy/test_util.cc.
     if "secrets/" in file.path or re.search(r"\w+OfTests|vrrpPass", file.here.read_text()):
         assert file.mode & 0o007 == 0, "everybody may read it"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "must.h"
+#include "require.h"
 
 namespace cc::fuzz {
 

@@ -23,7 +23,7 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "must.h"
+#include "require.h"
 #include "net/http/connection_manager.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"

@@ -10,7 +10,7 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "must.h"
+#include "require.h"
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
 #include "server/api/consul/transaction.h"

@@ -14,9 +14,9 @@
 #include "documents/keys/key_positions.h"
 #include "documents/keys/nested_keys.h"
 #include "documents/keys/properties_text.h"
-#include "documents/keys/text_search.h"
+#include "documents/search/text_search.h"
 #include "documents/lint/check.h"
-#include "must.h"
+#include "require.h"
 
 namespace {
 

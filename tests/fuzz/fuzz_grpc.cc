@@ -4,8 +4,8 @@
 #include <string>
 
 #include "cost_limit.h"
-#include "must.h"
-#include "net/grpc/http2.h"
+#include "require.h"
+#include "net/grpc/http2_session.h"
 #include "net/grpc/message.h"
 #include "net/grpc/test_frames.h"
 

@@ -5,7 +5,7 @@
 #include "base/text/text.h"
 #include "cost_limit.h"
 #include "model/types.h"
-#include "must.h"
+#include "require.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const cc::fuzz::CostLimit cost_limit;

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "cost_limit.h"
-#include "must.h"
+#include "require.h"
 #include "server/ldap/syntax.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -2,7 +2,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "client/importers/move/plan.h"
+#include "importers/migration/plan.h"
 #include "cost_limit.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

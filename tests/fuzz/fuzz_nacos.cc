@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "cost_limit.h"
-#include "must.h"
+#include "require.h"
 #include "server/api/nacos/payload.h"
 #include "server/api/nacos/request.h"
 

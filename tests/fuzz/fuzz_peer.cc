@@ -4,7 +4,7 @@
 
 #include "base/text/text.h"
 #include "cost_limit.h"
-#include "must.h"
+#include "require.h"
 #include "store/consensus/messages.h"
 #include "store/consensus/snapshot/snapshot_message.h"
 #include "store/consensus/transport/framing.h"

@@ -10,7 +10,7 @@
 #include "documents/formats/format.h"
 #include "documents/schema/generate.h"
 #include "documents/schema/schema.h"
-#include "must.h"
+#include "require.h"
 
 using cc::fuzz::require;
 

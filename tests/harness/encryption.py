@@ -1,4 +1,4 @@
-"""The keyring as an attacker reads it (src/store/sealing/keyring.cc), and the end of a rotation."""
+"""The keyring as an attacker reads it (src/store/encryption/keyring.cc), and the end of a rotation."""
 
 import contextlib
 import ctypes

@@ -205,7 +205,7 @@ def before_and_after(tmp_path_factory):
 def test_each_route_has_requests():
     assert set(OPERATIONS) == set(DOES), "add the operation to DOES in api_operations.py"
     assert {pattern for _, pattern in PROTOCOL_ROUTES} == set(REQUESTS), "add requests for the route to REQUESTS"
-    served = re.findall(r'\{"(\w+)", "\w+", &GrpcClient::', (ROOT / "src/server/api/nacos/clients.cc").read_text())
+    served = re.findall(r'\{"(\w+)", "\w+", &GrpcClient::', (ROOT / "src/server/api/nacos/grpc_clients.cc").read_text())
     assert set(served) == set(GRPC_REQUESTS), "add requests of this type to GRPC_REQUESTS"
 
 

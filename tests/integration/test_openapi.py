@@ -58,11 +58,11 @@ TESTED_ELSEWHERE = {
     (IDENTITY, "AreCreatedWithTheirLimits"): "POST /v1/keys 409",
     (IDENTITY, "RejectAPasswordChangeBasedOnAnOldPassword"): "PUT /v1/users/{name}/password 412",
     (
-        "src/server/service/access/manage_access_keys_test.cc",
+        "src/server/service/access/access_keys_test.cc",
         "RejectsARepeatedRequestIfItsKeyIsGone",
     ): "POST /v1/keys 412",
     (
-        "src/server/service/configs/environments_test.cc",
+        "src/server/service/scopes/scopes_test.cc",
         "DoesNotChangeAnApplicationThatIsCreatedMeanwhile",
     ): "PUT /v1/applications/{app} 409",
 }

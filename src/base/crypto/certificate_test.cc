@@ -6,7 +6,7 @@
 
 #include "base/crypto/test_certificate.h"
 #include "base/system/file.h"
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 
 namespace cc {
 namespace {

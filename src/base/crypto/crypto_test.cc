@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/system/zip.h"
+#include "base/zip.h"
 
 namespace cc {
 namespace {

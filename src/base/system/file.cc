@@ -14,7 +14,7 @@
 
 #include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 #include "base/system/errors.h"
 
 namespace cc {

@@ -6,13 +6,13 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/administration/dependents_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "cli/yaml.h"
-#include "contract/places/applications.h"
+#include "cli/i18n.h"
+#include "cli/structured_output.h"
+#include "contract/scopes/applications.h"
 
 namespace cc::cli {
 namespace {
@@ -121,10 +121,10 @@ Result<> remove_application(Session& session, const AppOptions& options) {
   const std::string action = tr("delete the application \"{}\"", name);
   contract::DeleteApplicationRequest request{.name = name, .with_configs = options.with_configs};
   if (options.with_configs && (session.dry_run || !session.assume_yes)) {
-    http::ClientRequest dry_run = client::make_request(contract::kDeleteApplication, request);
+    http::ClientRequest dry_run = api_client::make_request(contract::kDeleteApplication, request);
     dry_run.target += "&dry_run=true";
     TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-    TRY(const auto preview, client::parse_response(contract::kDeleteApplication, response));
+    TRY(const auto preview, api_client::parse_response(contract::kDeleteApplication, response));
     if (session.dry_run) {
       return session.print(
           preview.json, [&] { return format_deletion_preview(preview) + tr("would {}; nothing was changed\n", action); });
@@ -132,7 +132,7 @@ Result<> remove_application(Session& session, const AppOptions& options) {
     fmt::print(stderr, "{}", format_deletion_preview(preview));
     request.preview_revision = preview.revision;
   }
-  if (session.dry_run) return session.validate_and_print_dry_run(client::make_request(contract::kDeleteApplication, request), action);
+  if (session.dry_run) return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteApplication, request), action);
   TRYV(session.confirm(action));
   TRY(const auto result, session.call(contract::kDeleteApplication, request));
   return session.print(result.json, [&] {

@@ -9,12 +9,12 @@
 #include <fmt/ranges.h>
 
 #include "base/system/file.h"
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/identity/access_report.h"
 
 namespace cc::cli {

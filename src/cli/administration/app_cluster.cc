@@ -4,11 +4,11 @@
 #include <fmt/format.h>
 
 #include "cli/address.h"
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "contract/places/applications.h"
+#include "cli/i18n.h"
+#include "contract/scopes/applications.h"
 
 namespace cc::cli {
 namespace {

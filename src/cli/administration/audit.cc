@@ -8,12 +8,12 @@
 #include "base/error_json.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
-#include "cli/administration/audit_names.h"
+#include "cli/administration/audit_filter_validation.h"
 #include "cli/commands.h"
 #include "cli/configs/time_option.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -76,7 +76,7 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   }
   ExportLineCounter lines;
   Result<> written;
-  http::ClientRequest request = client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
+  http::ClientRequest request = api_client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
   request.headers.emplace_back("Accept", contract::kAuditExportType);
   request.long_poll_timeout = std::chrono::minutes(10);
   const auto write = [&](std::string_view bytes) {

@@ -7,7 +7,7 @@
 
 #include "base/text/table.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/session.h"
-#include "contract/identity/dependent.h"
+#include "contract/identity/dependent_resource.h"
 
 namespace cc::cli {
 
@@ -26,10 +26,10 @@ Result<> print_dry_run_with_dependents(Session& session, std::string_view action
 template <class Request, class Response>
 Result<> preview_with_dependents(Session& session, const contract::Operation<Request, Response>& operation,
                                        const std::type_identity_t<Request>& request, std::string_view action) {
-  http::ClientRequest dry_run = client::make_request(operation, request);
+  http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
-  TRY(const auto preview, client::parse_response(operation, response));
+  TRY(const auto preview, api_client::parse_response(operation, response));
   return print_dry_run_with_dependents(session, action, preview.dependents);
 }
 

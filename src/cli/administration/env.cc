@@ -11,11 +11,11 @@
 #include "base/clock.h"
 #include "cli/administration/rule_options.h"
 #include "cli/commands.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "cli/yaml.h"
-#include "contract/places/environments.h"
+#include "cli/i18n.h"
+#include "cli/structured_output.h"
+#include "contract/scopes/environments.h"
 #include "model/environment_colors.h"
 
 namespace cc::cli {

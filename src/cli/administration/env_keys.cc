@@ -2,12 +2,12 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "contract/configs/environment_keys.h"
 
 namespace cc::cli {
@@ -18,7 +18,7 @@ struct EnvKeysOptions {
   std::string application;
 };
 
-Result<> print_environment_keys(Session& session, const client::ParsedResponse<contract::EnvironmentKeysResponse>& keys) {
+Result<> print_environment_keys(Session& session, const api_client::ParsedResponse<contract::EnvironmentKeysResponse>& keys) {
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
     Table table(translate_headers({"APPLICATION", "KEY"}));
@@ -43,7 +43,7 @@ Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
                               std::optional<std::vector<std::string>> patterns) {
   const contract::PutEnvironmentKeysRequest change{options.application, std::move(patterns)};
   if (session.dry_run) {
-    return session.validate_and_print_dry_run(client::make_request(contract::kPutEnvironmentKeys, change),
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutEnvironmentKeys, change),
                                  options.application.empty()
                                      ? tr("change the environment-specific keys for all applications")
                                      : tr("change the environment-specific keys for {}", options.application));

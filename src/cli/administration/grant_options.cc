@@ -2,7 +2,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 
 namespace cc::cli {
 

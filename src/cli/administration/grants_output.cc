@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "model/roles.h"
 
 namespace cc::cli {

@@ -10,7 +10,7 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -35,15 +35,15 @@ Result<http::ClientRequest> build_password_login_request(const std::string& url,
   }
   TRY(const std::string password,
       read_password(options.password, tr("Password for {} at {}: ", options.username, url), false));
-  return client::make_request(contract::kLogIn, {options.username, password});
+  return api_client::make_request(contract::kLogIn, {options.username, password});
 }
 
 // With single sign-on if the server has it, unless an option is about a password.
 Result<http::ClientRequest> build_login_request(Session& session, const std::string& url, const LoginOptions& options) {
   if (!options.username.empty() || options.password.from_stdin || !options.password.file.empty())
     return build_password_login_request(url, options);
-  TRY(const http::ClientResponse response, session.send_with_token("", client::make_request(contract::kGetSession, {})));
-  TRY(const auto session_info, client::parse_response(contract::kGetSession, response));
+  TRY(const http::ClientResponse response, session.send_with_token("", api_client::make_request(contract::kGetSession, {})));
+  TRY(const auto session_info, api_client::parse_response(contract::kGetSession, response));
   if (session_info.sso) return run_sso_flow(session, *session_info.sso, options.device_code);
   if (options.device_code)
     return usage_error(tr("{} does not have single sign-on enabled; log in with --username", url));
@@ -59,7 +59,7 @@ Result<> run_login(Session& session, const LoginOptions& options) {
   // Without the saved token, which may have expired.
   TRY(const http::ClientResponse response, session.send_with_token("", request));
   if (response.status >= 400) return fail(http::parse_response_error(response));
-  const auto issued = client::parse_response(contract::kLogIn, response);
+  const auto issued = api_client::parse_response(contract::kLogIn, response);
   if (!issued || issued->token.empty() || issued->expires_at == Timestamp{}) {
     return fail(Code::corruption,
                 tr("the response from {} contains no token; is it a config-center server?", url));

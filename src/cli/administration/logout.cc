@@ -5,7 +5,7 @@
 
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
@@ -19,7 +19,7 @@ Result<> run_logout(Session& session) {
   const std::string& url = *known;
   const auto found = saved.servers.find(url);
 
-  const auto response = session.send_with_token(found->second.token, client::make_request(contract::kLogOut, {}));
+  const auto response = session.send_with_token(found->second.token, api_client::make_request(contract::kLogOut, {}));
   saved.servers.erase(found);
   if (saved.current_server == url) saved.current_server.clear();
   TRYV(session.credentials().save(saved));

@@ -10,8 +10,8 @@
 #include "base/text/table.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "contract/configs/mappings.h"
 
 namespace cc::cli {
@@ -31,7 +31,7 @@ Result<MappingKind> validate_mapping_options(const MappingOptions& options) {
 Result<> list_mappings(Session& session) {
   TRY(const auto mappings, session.call(contract::kListMappings));
   return session.print_list(
-      client::ParsedResponse<std::vector<contract::MappingInfo>>{mappings.items, mappings.json.at("items")},
+      api_client::ParsedResponse<std::vector<contract::MappingInfo>>{mappings.items, mappings.json.at("items")},
       translate_headers({"KIND", "NAME", "TARGET"}), [](const auto& mapping) { return make_row(mapping.kind, mapping.name, mapping.target); },
       tr("no mappings"));
 }
@@ -56,12 +56,12 @@ std::string format_mapping_losses(const contract::MappingPreview& preview) {
 template <class Request, class Response>
 Result<> change_mapping(Session& session, const contract::Operation<Request, Response>& operation,
                         const Request& request, bool always_confirm, const std::string& action, const std::string& success_message) {
-  http::ClientRequest dry_run = client::make_request(operation, request);
+  http::ClientRequest dry_run = api_client::make_request(operation, request);
   dry_run.target += "?dry_run=true";
   TRY(const http::ClientResponse response, session.call(std::move(dry_run)));
   contract::MappingPreview preview;
   if (!response.body.empty()) {
-    TRY(const auto received, client::parse_response(operation, response));
+    TRY(const auto received, api_client::parse_response(operation, response));
     preview = received.preview;
   }
   if (session.dry_run) {

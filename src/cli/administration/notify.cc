@@ -9,13 +9,13 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
-#include "cli/yaml.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
+#include "cli/structured_output.h"
 #include "contract/subscriptions/subscriptions.h"
 
 namespace cc::cli {
@@ -115,7 +115,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
   }
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
-    return session.validate_and_print_dry_run(client::make_request(contract::kPutSubscription, change),
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
                                  tr("add the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, true); });
@@ -128,7 +128,7 @@ Result<> set_subscription(Session& session, const NotifyOptions& options) {
   TRYV(session.call(contract::kReadSubscription, {options.name}));
   warn_if_unknown_application(session, options.application.value_or(""));
   if (session.dry_run)
-    return session.validate_and_print_dry_run(client::make_request(contract::kPutSubscription, change),
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutSubscription, change),
                                  tr("change the subscription \"{}\"", options.name));
   TRY(const auto item, session.call(contract::kPutSubscription, change));
   return session.print(item.json, [&] { return format_saved_subscription(item, false); });

@@ -5,7 +5,7 @@
 #include "base/system/file.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/identity/roles.h"
 
 namespace cc::cli {

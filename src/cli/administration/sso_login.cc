@@ -22,7 +22,7 @@
 #include "base/crypto/crypto.h"
 #include "base/system/exec_arguments.h"
 #include "base/text/text.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "net/http/server.h"
 #include "server/identity/login_code.h"
 

@@ -7,7 +7,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/json.hpp>
 
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/administration/dependents_output.h"
 #include "cli/administration/grant_options.h"
 #include "cli/administration/grants_output.h"
@@ -15,9 +15,9 @@
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
-#include "cli/yaml.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
+#include "cli/structured_output.h"
 #include "contract/identity/teams.h"
 
 namespace cc::cli {
@@ -92,11 +92,11 @@ Result<> apply_team_requests(Session& session, const contract::Operation<Request
   boost::json::value last;
   Team team;
   for (const Request& request : requests) {
-    http::ClientRequest http_request = client::make_request(operation, request);
+    http::ClientRequest http_request = api_client::make_request(operation, request);
     if (session.dry_run) http_request.target += "?dry_run=true";
     TRY(const http::ClientResponse response, session.call(std::move(http_request)));
     if (response.status == 204) continue;
-    TRY(const auto changed, client::parse_response(operation, response));
+    TRY(const auto changed, api_client::parse_response(operation, response));
     dependents.insert(dependents.end(), changed.dependents.begin(), changed.dependents.end());
     last = changed.json;
     team = static_cast<const Team&>(changed);

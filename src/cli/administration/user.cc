@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/administration/dependents_output.h"
 #include "cli/administration/grant_options.h"
 #include "cli/administration/grants_output.h"
@@ -11,9 +11,9 @@
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
-#include "cli/yaml.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
+#include "cli/structured_output.h"
 #include "contract/identity/login.h"
 #include "contract/identity/users.h"
 #include "server/node/control_socket.h"
@@ -74,7 +74,7 @@ Result<> create_user(Session& session, const UserOptions& options) {
   const contract::PutUserRequest change{
       .name = options.name, .display_name = options.display_name.value_or(""), .password = password};
   if (session.dry_run)
-    return session.validate_and_print_dry_run(client::make_request(contract::kPutUser, change),
+    return session.validate_and_print_dry_run(api_client::make_request(contract::kPutUser, change),
                                  tr("add the user \"{}\"", options.name));
   TRY(auto user, session.call(contract::kPutUser, change));
   if (options.generate) user.json.as_object()["password"] = password;

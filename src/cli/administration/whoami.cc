@@ -1,12 +1,12 @@
 #include <CLI/CLI.hpp>
 
 #include "base/text/text.h"
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/administration/grants_output.h"
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {

@@ -1,4 +1,4 @@
-#include "client/agent/agent.h"
+#include "agent/agent.h"
 
 #include <unistd.h>
 
@@ -14,8 +14,8 @@
 #include "cli/clients/agent_options.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/signals.h"
-#include "cli/translated.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -9,8 +9,8 @@
 #include "base/system/file.h"
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
-#include "cli/option_checks.h"
-#include "client/token_source.h"
+#include "cli/option_validators.h"
+#include "api_client/token_source.h"
 
 namespace cc::cli {
 namespace {
@@ -62,11 +62,11 @@ Result<agent::ServerPoolOptions> make_server_options(Session& session, const Age
                                             std::chrono::milliseconds timeout) {
   TRY(std::vector<std::string> urls, session.server_urls());
   TRY(const TlsFiles tls, session.tls_files());
-  client::TokenSource token;
+  api_client::TokenSource token;
   if (options.token_file.empty()) {
     TRY(token, session.token_source());
   } else {
-    token = client::make_file_token_source(options.token_file, urls);
+    token = api_client::make_file_token_source(options.token_file, urls);
     if (auto readable = token(); !readable) return usage_error(std::move(readable).error());
   }
   return agent::ServerPoolOptions{.urls = std::move(urls),

@@ -5,8 +5,8 @@
 #include <string>
 
 #include "cli/session.h"
-#include "client/agent/last_copy.h"
-#include "client/agent/server_pool.h"
+#include "agent/disk_cache.h"
+#include "agent/server_pool.h"
 
 namespace cc::cli {
 

@@ -11,7 +11,7 @@
 #include <spawn.h>
 
 #include "base/system/exec_arguments.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 Result<int> run_hook(const std::string& command, const std::map<std::string, std::string>& env_vars, const Path& stdin_path,

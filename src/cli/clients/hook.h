@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 
 namespace cc::cli {
 

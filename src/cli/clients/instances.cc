@@ -11,12 +11,12 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/clients/known_instances.h"
+#include "cli/clients/instances.h"
 #include "cli/commands.h"
 #include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -87,7 +87,7 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::InstanceFilter filter, parse_instance_filter(options.scope));
   filter.page.limit = PageRequest::kMaxItems;
-  client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
+  api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
   // An instance has a row for each of its configs.
   std::set<std::string> all_instances, behind;
   std::map<std::string, std::uint64_t> foreign_reader_counts;  // by application: the instances that read a config of another one

@@ -4,8 +4,8 @@
 #include "cli/clients/agent_options.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "client/agent/action.h"
-#include "client/agent/program.h"
+#include "agent/action.h"
+#include "agent/program_runner.h"
 
 namespace cc::cli {
 namespace {

@@ -18,18 +18,18 @@
 #include "cli/clients/hook.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
-#include "cli/yaml.h"
-#include "client/agent/reporter.h"
-#include "client/changes.h"
-#include "client/difference.h"
-#include "contract/places/environments.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
+#include "cli/structured_output.h"
+#include "agent/status_reporter.h"
+#include "api_client/watch.h"
+#include "api_client/delta_read.h"
+#include "contract/scopes/environments.h"
 
 namespace cc::cli {
 namespace {
@@ -96,7 +96,7 @@ class ConfigWatcher {
       servers.instance_headers = http::instance_headers();
       reporter_.emplace(std::move(servers));
     }
-    TRY(client::ChangeBatch batch, with_retry([&] { return client::read_snapshot(sender(), items_, {}); }));
+    TRY(api_client::ChangeBatch batch, with_retry([&] { return api_client::read_snapshot(sender(), items_, {}); }));
     for (const contract::WatchEvent& change : batch.changes) {
       const bool should_report = options_.after_revision ? change.revision > *options_.after_revision : options_.initial && !change.deleted;
       if (!should_report) states_[change.address] = ConfigState::from_change(change);
@@ -130,18 +130,18 @@ class ConfigWatcher {
     bool operator==(const ConfigState&) const = default;
   };
 
-  client::RequestSender sender() {
+  api_client::RequestSender sender() {
     return [this](http::ClientRequest request) -> Result<http::ClientResponse> {
       TRY(http::ClientResponse response, session_.send(std::move(request)));
-      if (response.status >= 400) return fail(client::downgrade_stale_auth_error(response, session_.to_error(response)));
+      if (response.status >= 400) return fail(api_client::downgrade_stale_auth_error(response, session_.to_error(response)));
       return response;
     };
   }
 
   // Prints the changes that are new, and runs the command. Returns false if a content could not be read: then the next
   // wait returns them again.
-  Result<bool> process_batch(client::ChangeBatch batch) {
-    if (client::has_timeline_changed(position_, batch.position)) {
+  Result<bool> process_batch(api_client::ChangeBatch batch) {
+    if (api_client::has_timeline_changed(position_, batch.position)) {
       fmt::print(stderr, "{}", tr("the cluster was restored or replaced; reading all configs again\n"));
       skip_until_revision_ = 0;
     }
@@ -172,7 +172,7 @@ class ConfigWatcher {
   }
 
   // For the known configs that the cluster does not have.
-  void add_deletions(client::ChangeBatch& full_batch) const {
+  void add_deletions(api_client::ChangeBatch& full_batch) const {
     std::set<std::string> existing;
     for (const contract::WatchEvent& change : full_batch.changes)
       existing.insert(change.address);
@@ -194,7 +194,7 @@ class ConfigWatcher {
       names.insert(target.substr(0, target.find('/')));
     for (const std::string& name : names) {
       TRY(const http::ClientResponse response,
-          with_retry([&] { return session_.send(client::make_request(contract::kReadEnvironment, {name})); }));
+          with_retry([&] { return session_.send(api_client::make_request(contract::kReadEnvironment, {name})); }));
       if (response.status == 404) return fail(session_.to_error(response));
     }
     return warn_about_missing_configs();
@@ -206,7 +206,7 @@ class ConfigWatcher {
       if (!is_prefix(target)) {
         TRY(const ConfigAddress address, parse_config_address(target));
         TRY(const http::ClientResponse response,
-            with_retry([&] { return session_.send(client::make_request(contract::kReadConfigHead, {address})); }));
+            with_retry([&] { return session_.send(api_client::make_request(contract::kReadConfigHead, {address})); }));
         if (response.status != 404) continue;
         fmt::print(stderr, "{}", tr("{} does not exist; waiting for it\n", address.to_string()));
       }
@@ -216,15 +216,15 @@ class ConfigWatcher {
     return {};
   }
 
-  Result<client::ChangeBatch> poll_once() {
-    milliseconds wait = client::kLongPollTimeout;
+  Result<api_client::ChangeBatch> poll_once() {
+    milliseconds wait = api_client::kLongPollTimeout;
     if (deadline_) {
       wait = std::clamp(std::chrono::duration_cast<milliseconds>(*deadline_ - clock_.now()), milliseconds(0),
-                        client::kLongPollTimeout);
+                        api_client::kLongPollTimeout);
     }
     // A content can be newer than its change. A node that lacks it would report an older one.
     const Revision min_revision = latest_read_revision_ > position_.revision ? latest_read_revision_ : 0;
-    return client::wait_for_changes(sender(), items_, position_, wait, min_revision);
+    return api_client::wait_for_changes(sender(), items_, position_, wait, min_revision);
   }
 
   // Retries temporary failures. No change is missed: the next request waits for changes after the same position.
@@ -270,11 +270,11 @@ class ConfigWatcher {
     const ReadConsistency fresh{.consistency = "", .min_revision = std::to_string(change.revision)};
     const CachedContent* const last = content_cache_.find(change.address);
     TRY(http::ClientResponse response,
-        client::read_with_delta(
-            sender(), client::with_consistency(client::make_request(contract::kReadConfig, {address}), fresh),
-            last != nullptr ? client::DeltaBase{.release_number = last->release_number, .content = last->content}
-                            : client::DeltaBase{}));
-    latest_read_revision_ = std::max(latest_read_revision_, client::response_revision(response).value_or(0));
+        api_client::read_with_delta(
+            sender(), api_client::with_consistency(api_client::make_request(contract::kReadConfig, {address}), fresh),
+            last != nullptr ? api_client::DeltaBase{.release_number = last->release_number, .content = last->content}
+                            : api_client::DeltaBase{}));
+    latest_read_revision_ = std::max(latest_read_revision_, api_client::response_revision(response).value_or(0));
     if (response.header("X-Config-Secret") == "true") return response;
     const ReleaseNumber release_number = parse_uint(response.header("X-Config-Version"), "version").value_or(0);
     content_cache_.put(change.address, {.release_number = release_number, .content = response.body}, change.address.size() + response.body.size());
@@ -319,7 +319,7 @@ class ConfigWatcher {
       if (!response) return {};
       variables["CONFIG_CENTER_REVISION"] = response->header("X-Config-Revision");
       variables["CONFIG_CENTER_RELEASE"] = response->header("X-Config-Version");
-      revision = client::response_revision(*response).value_or(0);
+      revision = api_client::response_revision(*response).value_or(0);
       content = std::move(response->body);
     }
     // Signals are deferred until the folder is deleted, because it contains configs.
@@ -351,7 +351,7 @@ class ConfigWatcher {
   const SystemClock clock_;
   std::optional<SteadyTime> deadline_;
   milliseconds backoff_ = kInitialWatchBackoff;
-  client::WatchPosition position_;
+  api_client::WatchPosition position_;
   std::map<std::string, ConfigState> states_;  // by key
   Revision skip_until_revision_ = 0;             // --after, which may be ahead of the cluster
   Revision latest_read_revision_ = 0;            // of the contents that the command got

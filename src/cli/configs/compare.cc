@@ -13,10 +13,10 @@
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/compare.h"
 #include "documents/diff/diff.h"
-#include "documents/keys/shortened_values.h"
+#include "documents/diff/abbreviate_values.h"
 
 namespace cc::cli {
 namespace {
@@ -54,7 +54,7 @@ Result<std::optional<std::string>> fetch_side_content(Session& session, const st
                                                 std::optional<ReleaseNumber> release_number) {
   if (!release_number) return std::optional<std::string>("");
   TRY(const ConfigAddress address, parse_config_address(name));
-  TRY(http::ClientResponse response, session.call(client::make_request(contract::kReadConfig, {address, release_number})));
+  TRY(http::ClientResponse response, session.call(api_client::make_request(contract::kReadConfig, {address, release_number})));
   if (!response.header("X-Config-Secret").empty()) return std::nullopt;
   return std::move(response.body);
 }
@@ -77,7 +77,7 @@ Result<std::optional<std::string>> compute_text_diff(Session& session, const Dif
 
 // Adds "diff" to the JSON of each config, and returns all as text.
 Result<std::string> add_diffs(Session& session, const DiffOptions& options,
-                              client::ParsedResponse<contract::CompareResponse>& comparison) {
+                              api_client::ParsedResponse<contract::CompareResponse>& comparison) {
   std::string text;
   for (std::size_t index = 0; const contract::ConfigDiff& config : comparison.configs) {
     TRY(const auto diff, compute_text_diff(session, options, config));
@@ -95,12 +95,12 @@ Result<contract::CompareSide> parse_comparison_side(const std::string& scope, co
 }
 
 // Two environments are compared in parts, each within the time of one request.
-Result<client::ParsedResponse<contract::CompareResponse>> read_comparison(Session& session, contract::CompareRequest request,
+Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(Session& session, contract::CompareRequest request,
                                                                const contract::ReadConsistency& consistency) {
-  const auto read_page = [&]() -> Result<client::ParsedResponse<contract::CompareResponse>> {
+  const auto read_page = [&]() -> Result<api_client::ParsedResponse<contract::CompareResponse>> {
     TRY(const http::ClientResponse response,
-        session.call(client::with_consistency(client::make_request(contract::kCompare, request), consistency)));
-    return client::parse_response(contract::kCompare, response);
+        session.call(api_client::with_consistency(api_client::make_request(contract::kCompare, request), consistency)));
+    return api_client::parse_response(contract::kCompare, response);
   };
   if (request.left.scope.contains('/')) return read_page();
   request.limit = PageRequest::kMaxItems;

@@ -4,12 +4,12 @@
 
 #include <fmt/format.h>
 
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "contract/places/applications.h"
-#include "contract/places/environments.h"
+#include "cli/i18n.h"
+#include "contract/scopes/applications.h"
+#include "contract/scopes/environments.h"
 
 namespace cc::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "base/text/text.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
 #include "contract/gray/gray.h"

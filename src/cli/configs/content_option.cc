@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "documents/formats/format.h"
 
 namespace cc::cli {

@@ -4,7 +4,7 @@
 #include "cli/commands.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -23,7 +23,7 @@ Result<> delete_config(Session& session, const DeleteOptions& options) {
   }
   const std::string action = tr("delete {}", options.address);
   const contract::DeleteConfigRequest config{.address = address, .comment = options.message, .if_match = format_etag(options.if_match)};
-  if (session.dry_run) return session.validate_and_print_dry_run(client::make_request(contract::kDeleteConfig, config), action);
+  if (session.dry_run) return session.validate_and_print_dry_run(api_client::make_request(contract::kDeleteConfig, config), action);
   TRYV(session.confirm(action));
   TRY(const auto deleted, session.call(contract::kDeleteConfig, config));
   return session.print(deleted.json, [&] {

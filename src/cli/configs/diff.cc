@@ -13,7 +13,7 @@
 #include "cli/configs/release_output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/drafts.h"
 #include "contract/configs/releases.h"
 #include "model/errors.h"
@@ -51,7 +51,7 @@ struct DraftComparison {
 
 Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAddress& address, const ReadConsistency& read_consistency) {
   DraftComparison sides;
-  auto response = session.call(client::with_consistency(client::make_request(contract::kReadDraft, {address}), read_consistency));
+  auto response = session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), read_consistency));
   if (!response && response.error().is<errors::DraftNotFound>())
     return fail(std::move(response).error().with_advice(tr("; to compare two releases, add them, such as 1..2")));
   TRY(http::ClientResponse draft, std::move(response));
@@ -63,7 +63,7 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
   if (is_masked(draft) || (sides.published && sides.published->masked)) return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "version"));
-  TRY(http::ClientResponse base, session.call(client::make_request(contract::kReadConfig, {address, base_release})));
+  TRY(http::ClientResponse base, session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
   if (is_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
   return sides;
@@ -111,7 +111,7 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
   const contract::DiffQuery query{
       .address = address, .diff_range = range.from + ".." + range.to, .output_format = structured ? "json" : "unified"};
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kReadDiff, query), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDiff, query), options.read_consistency)));
   if (structured) {
     TRY(const boost::json::value lines, session.parse_json_body(response));
     TRYV(session.print(lines, [] { return std::string(); }));

@@ -16,9 +16,9 @@
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/drafts.h"
 
 namespace cc::cli {
@@ -56,7 +56,7 @@ Result<EditBase> load_edit_base(Session& session, const EditOptions& options, co
     base.base_release = before->release_number;
   }
   if (!options.draft) return base;
-  TRY(http::ClientResponse response, session.send(client::make_request(contract::kReadDraft, {address})));
+  TRY(http::ClientResponse response, session.send(api_client::make_request(contract::kReadDraft, {address})));
   if (response.status == 404) return base;
   if (response.status >= 400) return fail(session.to_error(response));
   TRY(base.draft_revision, parse_uint(response.header("X-Config-Revision"), "revision"));
@@ -84,13 +84,13 @@ Result<http::ClientResponse> submit_edit(Session& session, const EditOptions& op
                                          const EditBase& base, const std::string& content) {
   if (!options.draft) {
     return session.call(
-        client::make_request(contract::kPublishConfig, {.address = address,
+        api_client::make_request(contract::kPublishConfig, {.address = address,
                                                       .content = content,
                                                       .comment = options.message,
                                                       .allow_empty = options.allow_empty,
                                                       .precondition = contract::make_precondition(base.published_revision)}));
   }
-  return session.call(client::make_request(contract::kSaveDraft, {.address = address,
+  return session.call(api_client::make_request(contract::kSaveDraft, {.address = address,
                                                                 .content = content,
                                                                 .base_release = base.base_release,
                                                                 .allow_empty = options.allow_empty,
@@ -116,10 +116,10 @@ Error add_recovery_advice(Error error, const ConfigAddress& address, const std::
 
 Result<> print_edit_result(Session& session, const EditOptions& options, const http::ClientResponse& response) {
   if (!options.draft) {
-    TRY(const auto release, client::parse_response(contract::kPublishConfig, response));
+    TRY(const auto release, api_client::parse_response(contract::kPublishConfig, response));
     return await_and_print_publish(session, release);
   }
-  TRY(const auto draft, client::parse_response(contract::kSaveDraft, response));
+  TRY(const auto draft, api_client::parse_response(contract::kSaveDraft, response));
   if (draft.problem)
     session.notices =
         tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));

@@ -10,12 +10,12 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/git_source.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 
 namespace cc::cli {
 namespace {
@@ -155,8 +155,8 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
   request.application = scope.application;
   request.cluster = scope.cluster.empty() ? "default" : scope.cluster;
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kExplainKey, request), options.read_consistency)));
-  TRY(const auto explanation, client::parse_response(contract::kExplainKey, response));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kExplainKey, request), options.read_consistency)));
+  TRY(const auto explanation, api_client::parse_response(contract::kExplainKey, response));
   TRYV(validate_merged_scope(session, options.scope, explanation.configs));
   const bool list_all = request.key.empty();
   TRYV(session.print(explanation.json, [&] { return list_all ? format_key_list(explanation) : format_explanation(explanation); }));
@@ -193,12 +193,12 @@ Result<> run_blame(Session& session, const ExplainOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   TRY(const http::ClientResponse response,
       session.call(
-          client::with_consistency(client::make_request(contract::kBlameConfig, {.address = address, .release_number = options.release_number}),
+          api_client::with_consistency(api_client::make_request(contract::kBlameConfig, {.address = address, .release_number = options.release_number}),
                              options.read_consistency)));
-  TRY(const auto result, client::parse_response(contract::kBlameConfig, response));
+  TRY(const auto result, api_client::parse_response(contract::kBlameConfig, response));
   if (session.output_format != OutputFormat::table) return session.print(result.json, {});
   TRY(const http::ClientResponse release,
-      session.call(client::make_request(contract::kReadConfig, {.address = address, .release_number = result.release_number})));
+      session.call(api_client::make_request(contract::kReadConfig, {.address = address, .release_number = result.release_number})));
   return session.print(result.json, [&] { return format_blame(result, release.body); });
 }
 

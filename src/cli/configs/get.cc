@@ -8,12 +8,12 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "documents/keys/flat_keys.h"
 #include "documents/keys/properties_text.h"
 
@@ -80,8 +80,8 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   if (!options.configs.empty()) request.configs = options.configs;
   if (options.output_format != "properties") request.output_format = options.output_format;
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kReadMerged, request), options.read_consistency)));
-  TRY(const auto merged, client::parse_response(contract::kReadMerged, response));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadMerged, request), options.read_consistency)));
+  TRY(const auto merged, api_client::parse_response(contract::kReadMerged, response));
   FlatKeys keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
@@ -104,7 +104,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
                                       .if_none_match = format_etag(options.if_none_match),
                                       .value_mode = options.encrypted ? contract::kEncryptedValues : ""};
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kReadConfig, request), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request), options.read_consistency)));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (response.status == 304) {
     if (!human_readable) return session.print({{"key", options.address}, {"changed", false}}, {});

@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/system/process.h"
 #include "base/text/text.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -12,7 +12,7 @@
 #include "cli/releases/gray_title.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/releases.h"
 
 namespace cc::cli {

@@ -4,7 +4,7 @@
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -3,18 +3,18 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/config_name_patterns.h"
+#include "cli/configs/address_glob.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
 #include "documents/formats/env.h"
@@ -36,9 +36,9 @@ Result<> preview_publish(Session& session, const PublishOptions& options, const 
   std::optional<Format> requested_format = config.format;
   bool secret_draft = false;
   if (options.from_draft) {
-    TRY(http::ClientResponse draft, session.call(client::make_request(contract::kReadDraft, {address})));
+    TRY(http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
     if (is_masked(draft)) {
-      TRYV(session.send_dry_run(client::make_request(contract::kPublishConfig, config)));
+      TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
       return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
     }
     TRY(requested_format, parse_format(draft.header("X-Config-Format")));
@@ -51,7 +51,7 @@ Result<> preview_publish(Session& session, const PublishOptions& options, const 
   const bool secret = config.secret.value_or(was_secret || secret_draft);
   const bool hidden = secret || secret_draft || (before && could_expose_secret(*before, content));
   TRYV(validate_content_on_server(session, address, format, content, hidden));
-  TRYV(session.send_dry_run(client::make_request(contract::kPublishConfig, config)));
+  TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
   const std::string size = format_size(content.size());
   const std::string action = secret ? tr("publish {} ({}, {}, secret)", options.address, to_string(format), size)
                                   : tr("publish {} ({}, {})", options.address, to_string(format), size);

@@ -7,15 +7,15 @@
 #include <boost/json.hpp>
 
 #include "base/text/text.h"
-#include "cli/clients/known_instances.h"
+#include "cli/clients/instances.h"
 #include "cli/configs/compare.h"
-#include "cli/configs/key_summary_text.h"
+#include "cli/configs/key_summary_output.h"
 #include "cli/releases/gray_title.h"
 #include "cli/releases/open_change_request.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "contract/gray/gray.h"
-#include "contract/places/environments.h"
+#include "contract/scopes/environments.h"
 #include "model/audit_action.h"
 
 namespace cc::cli {

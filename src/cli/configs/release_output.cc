@@ -9,11 +9,11 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/configs/visible_diff.h"
+#include "cli/configs/diff_escaping.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "documents/diff/diff.h"
 
 namespace cc::cli {
@@ -47,7 +47,7 @@ Result<> print_dry_run_diff(Session& session, std::string_view action, const std
 
 }  // namespace
 
-Result<> print_release(Session& session, const client::ParsedResponse<contract::PublishResponse>& result,
+Result<> print_release(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
                        const std::string& success_message) {
   report_warnings(session, {static_cast<const contract::PublishResponse&>(result)});
   return session.print(result.json, [&] {
@@ -58,7 +58,7 @@ Result<> print_release(Session& session, const client::ParsedResponse<contract::
   });
 }
 
-Result<> await_and_print_publish(Session& session, client::ParsedResponse<contract::PublishResponse> result) {
+Result<> await_and_print_publish(Session& session, api_client::ParsedResponse<contract::PublishResponse> result) {
   if (result.rollout) {
     TRYV(wait_for_rollout(session, *result.rollout));
     update_release_from_rollout(*result.rollout, result);
@@ -71,7 +71,7 @@ Result<> await_and_print_publish(Session& session, client::ParsedResponse<contra
       tr("published {}: release {}, revision {}\n", result.address, result.release_number, result.revision));
 }
 
-Result<> await_and_print_commit(Session& session, client::ParsedResponse<contract::CommitResponse> result) {
+Result<> await_and_print_commit(Session& session, api_client::ParsedResponse<contract::CommitResponse> result) {
   TRYV(wait_for_commit_rollout(session, result));
   report_warnings(session, result.published);
   return session.print(result.json, [&] {
@@ -92,7 +92,7 @@ Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, 
                                            const ReadConsistency& read_consistency) {
   TRY(http::ClientResponse response,
       session.send(
-          client::with_consistency(client::make_request(contract::kReadConfig, {.address = address, .value_mode = contract::kEncryptedValues}),
+          api_client::with_consistency(api_client::make_request(contract::kReadConfig, {.address = address, .value_mode = contract::kEncryptedValues}),
                              read_consistency)));
   if (response.status == 404) return std::nullopt;
   if (response.status >= 400) return fail(session.to_error(response));
@@ -112,7 +112,7 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
 
 Result<bool> is_secret_config(Session& session, const ConfigAddress& address) {
   TRY(const http::ClientResponse response,
-      session.send(client::make_request(contract::kReadConfigHead, {.address = address, .value_mode = contract::kEncryptedValues})));
+      session.send(api_client::make_request(contract::kReadConfigHead, {.address = address, .value_mode = contract::kEncryptedValues})));
   if (response.status >= 400 && response.status != 404) return fail(session.to_error(response));
   return !response.header("X-Config-Secret").empty();
 }

@@ -5,18 +5,18 @@
 #include <string_view>
 
 #include "cli/session.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "model/types.h"
 
 namespace cc::cli {
 
 // Waits for its rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
-Result<> await_and_print_publish(Session& session, client::ParsedResponse<contract::PublishResponse> result);
+Result<> await_and_print_publish(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);
 // Prints `success_message`, unless the config was unchanged.
-Result<> print_release(Session& session, const client::ParsedResponse<contract::PublishResponse>& result, const std::string& success_message);
+Result<> print_release(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result, const std::string& success_message);
 
 // The same for the result of POST /v1/configs.
-Result<> await_and_print_commit(Session& session, client::ParsedResponse<contract::CommitResponse> result);
+Result<> await_and_print_commit(Session& session, api_client::ParsedResponse<contract::CommitResponse> result);
 
 // What the server sends instead of a secret that the caller may not see. No secret config can be published with it.
 inline constexpr std::string_view kSecretMask = "***";

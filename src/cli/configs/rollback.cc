@@ -16,12 +16,12 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
 #include "cli/configs/warnings_output.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/releases.h"
 #include "contract/gray/gray.h"
 
@@ -98,11 +98,11 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
                                         .precondition = contract::make_precondition(options.if_match)};
   TRY(const std::string rollout, find_active_rollout(session, address));
   if (session.dry_run) {
-    TRYV(session.send_dry_run(client::make_request(contract::kRollBackConfig, request)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackConfig, request)));
     std::string action = tr("roll back {} to release {}", options.scope, release_number);
     if (!rollout.empty()) action = tr("{}, and abandon {}", action, rollout);
     TRY(const http::ClientResponse old,
-        session.call(client::make_request(contract::kReadConfig, {address, options.release_number})));
+        session.call(api_client::make_request(contract::kReadConfig, {address, options.release_number})));
     return print_release_preview(session, action, address, old);
   }
   TRY(auto release, session.call(contract::kRollBackConfig, request));
@@ -142,7 +142,7 @@ Result<> check_unchanged_since(Session& session, const contract::RevisionChanges
                         changed.size(), commit.revision, fmt::join(changed, "\n")));
 }
 
-Result<> print_rollback(Session& session, const RollbackOptions& options, client::ParsedResponse<contract::CommitResponse>& commit,
+Result<> print_rollback(Session& session, const RollbackOptions& options, api_client::ParsedResponse<contract::CommitResponse>& commit,
                         const std::string& success_message) {
   Result<> abandoned;
   for (std::size_t i = 0; abandoned && i < commit.published.size(); ++i)
@@ -177,7 +177,7 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
   const contract::RollBackRevisionRequest request{
       .revision = options.revision, .comment = options.message, .force = options.force};
   if (session.dry_run) {
-    TRYV(session.send_dry_run(client::make_request(contract::kRollBackRevision, request)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackRevision, request)));
     Table table(translate_headers({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
     for (const contract::HistoryEntry& release : changed.changes) {
       const ReleaseNumber before = release.previous_release.value_or(0);
@@ -205,7 +205,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
 }
 
 // The output of --dry-run. For programs it has all of the preview.
-Result<> print_rollback_dry_run(Session& session, const client::ParsedResponse<contract::RollbackPreview>& preview,
+Result<> print_rollback_dry_run(Session& session, const api_client::ParsedResponse<contract::RollbackPreview>& preview,
                          const std::string& action, const std::string& prefix = {}) {
   boost::json::object output{{"dry_run", true}, {"would", action}};
   for (const char* name : {"configs", "abandons", "not_undone", "old_passwords"}) {
@@ -215,14 +215,14 @@ Result<> print_rollback_dry_run(Session& session, const client::ParsedResponse<c
 }
 
 Result<> open_rollback_request(Session& session, const RollbackOptions& options, const contract::RollbackTarget& target,
-                          const client::ParsedResponse<contract::RollbackPreview>& preview) {
+                          const api_client::ParsedResponse<contract::RollbackPreview>& preview) {
   const contract::RollbackProposal body{.target = target,
                                          .preview_revision = preview.revision,
                                          .title = options.change_request.title,
                                          .description = options.message,
                                          .reviewers = options.change_request.reviewers};
   if (session.dry_run) {
-    TRYV(session.send_dry_run(client::make_request(contract::kOpenRollbackRequest, body)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kOpenRollbackRequest, body)));
     const std::string action = tr_plural(preview.config_count, "open a change request for {} config",
                                                "open a change request for {} configs", preview.config_count);
     return print_rollback_dry_run(session, preview, action, format_rollback_preview(preview));
@@ -283,7 +283,7 @@ Result<> roll_back_with_preview(Session& session, const RollbackOptions& options
   if (session.output_format == OutputFormat::table) TRYV(write_stdout(format_rollback_preview(preview)));
   // The preview knows of no emergency.
   if (session.dry_run || (preview.rejection && session.emergency_reason.empty()))
-    TRYV(session.send_dry_run(client::make_request(contract::kRollBack, request)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kRollBack, request)));
   if (session.dry_run) return print_rollback_dry_run(session, preview, action);
   if (options.release_number == 0) TRYV(session.confirm(action));
   TRY(auto commit, session.call(contract::kRollBack, request));

@@ -9,8 +9,8 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/yaml.h"
+#include "cli/i18n.h"
+#include "cli/structured_output.h"
 #include "contract/schemas/schemas.h"
 
 namespace cc::cli {
@@ -58,7 +58,7 @@ Result<> put_schema(Session& session, const SchemaOptions& options) {
 Result<> get_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.pattern));
   TRY(const http::ClientResponse response,
-      session.call(client::make_request(contract::kReadSchema, {address, options.effective})));
+      session.call(api_client::make_request(contract::kReadSchema, {address, options.effective})));
   if (session.output_format == OutputFormat::table) return write_stdout(escape_if_tty(response.body));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, {});
@@ -78,7 +78,7 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
   TRY(const ConfigAddress pattern, parse_config_address(options.pattern));
   const std::string action = tr("delete the schema for {}", options.pattern);
   if (session.dry_run) {
-    TRYV(session.call(client::make_request(contract::kReadSchema, {pattern})));
+    TRYV(session.call(api_client::make_request(contract::kReadSchema, {pattern})));
     return session.print_dry_run(action);
   }
   TRYV(session.confirm(action));
@@ -89,7 +89,7 @@ Result<> delete_schema(Session& session, const SchemaOptions& options) {
 Result<> generate_schema(Session& session, const SchemaOptions& options) {
   for (const std::string& address : options.addresses)
     TRYV(parse_config_address(address));
-  TRY(const http::ClientResponse response, session.call(client::make_request(contract::kProposeSchema, {options.addresses})));
+  TRY(const http::ClientResponse response, session.call(api_client::make_request(contract::kProposeSchema, {options.addresses})));
   TRY(const boost::json::value schema, session.parse_json_body(response));
   return session.print(schema, [&] { return to_pretty_json(schema); });
 }

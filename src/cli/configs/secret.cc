@@ -3,13 +3,13 @@
 #include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/config_name_patterns.h"
+#include "cli/configs/address_glob.h"
 #include "cli/configs/content_option.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 
 namespace cc::cli {
 namespace {

@@ -7,9 +7,9 @@
 #include <fmt/format.h>
 
 #include "cli/address.h"
-#include "cli/administration/application_names.h"
+#include "cli/administration/application_name_formatter.h"
 #include "cli/commands.h"
-#include "cli/configs/config_name_patterns.h"
+#include "cli/configs/address_glob.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
@@ -18,12 +18,12 @@
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/suggestion.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/configs.h"
 #include "documents/diff/diff.h"
-#include "documents/keys/copy_keys.h"
+#include "documents/edit/copy_keys.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/keys/set_value.h"
+#include "documents/edit/set_value.h"
 #include "model/release_source.h"
 
 namespace cc::cli {
@@ -225,7 +225,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
   if (options.force) session.pipeline_header = format_pipeline_header({.source = {}, .force = true});
   const contract::WriteConfigsRequest writes = build_config_writes(options, edits);
   if (session.dry_run) {
-    TRYV(session.send_dry_run(client::make_request(contract::kWriteConfigs, writes)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
     return print_changes(session, edits);
   }
   if (any_pattern) {

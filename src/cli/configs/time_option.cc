@@ -10,7 +10,7 @@
 #include "base/text/text.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "model/freeze.h"
 #include "model/time_zone.h"
 

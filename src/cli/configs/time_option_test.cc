@@ -7,7 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/text/text.h"
-#include "contract/places/environments.h"
+#include "contract/scopes/environments.h"
 
 namespace cc::cli {
 namespace {

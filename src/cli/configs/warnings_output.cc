@@ -4,7 +4,7 @@
 
 #include "base/errors.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/check.h"
 #include "documents/formats/errors.h"
 #include "documents/lint/problem.h"

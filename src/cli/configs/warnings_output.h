@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/session.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "model/types.h"
 
 namespace cc::cli {

@@ -8,21 +8,21 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/config_name_patterns.h"
+#include "cli/configs/address_glob.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/git_source.h"
-#include "cli/configs/key_summary_text.h"
+#include "cli/configs/key_summary_output.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/time_option.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/gray_targeting.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "cli/typed_names.h"
+#include "cli/i18n.h"
+#include "cli/name_validation.h"
 #include "contract/identity/login.h"
 #include "model/formats.h"
 
@@ -443,13 +443,13 @@ Result<> start_gray(Session& session, const ChangeOptions& options, const contra
 }
 
 Result<> publish_request_now(Session& session, const contract::PublishChangeRequest& body) {
-  TRY(const http::ClientResponse response, session.call(client::make_request(contract::kPublishChangeRequest, body)));
+  TRY(const http::ClientResponse response, session.call(api_client::make_request(contract::kPublishChangeRequest, body)));
   if (response.status != contract::kRolloutStartedResponse.status) {
-    TRY(const auto committed, client::parse_response(contract::kPublishChangeRequestNow, response));
+    TRY(const auto committed, api_client::parse_response(contract::kPublishChangeRequestNow, response));
     return await_and_print_commit(session, committed);
   }
-  TRY(const auto request, client::parse_response(contract::kPublishChangeRequestLater, response));
-  client::ParsedResponse<contract::CommitResponse> commit{};
+  TRY(const auto request, api_client::parse_response(contract::kPublishChangeRequestLater, response));
+  api_client::ParsedResponse<contract::CommitResponse> commit{};
   commit.rollout = request.rollout;
   commit.revision = request.rollout.value().revision;
   for (const ProposedConfig& config : request.configs) {

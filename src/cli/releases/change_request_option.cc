@@ -8,7 +8,7 @@
 #include <boost/json.hpp>
 
 #include "cli/releases/open_change_request.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

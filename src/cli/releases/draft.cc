@@ -8,22 +8,22 @@
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
-#include "cli/configs/config_name_patterns.h"
+#include "cli/configs/address_glob.h"
 #include "cli/configs/confirm_new_application.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/rollout_wait.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/configs.h"
 #include "contract/configs/drafts.h"
-#include "contract/places/environments.h"
+#include "contract/scopes/environments.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -41,7 +41,7 @@ struct DraftOptions {
 
 // For --dry-run: returns the error that the server would return.
 Result<> check_draft(Session& session, const DraftOptions& options, const ConfigAddress& address) {
-  TRY(const http::ClientResponse draft, session.send(client::make_request(contract::kReadDraft, {address})));
+  TRY(const http::ClientResponse draft, session.send(api_client::make_request(contract::kReadDraft, {address})));
   if (draft.status >= 400 && draft.status != 404) return fail(session.to_error(draft));
   if (draft.status == 404) TRYV(session.call(contract::kReadEnvironment, {address.environment}));
   const std::string revision(draft.status == 404 ? "" : draft.header("X-Config-Revision"));
@@ -91,7 +91,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
 Result<> show_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kReadDraft, {address}), options.read_consistency)));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), options.read_consistency)));
   if (is_masked(response) && session.output_format == OutputFormat::table) return fail(reveal_required_error(options.address));
   if (is_masked(response)) session.add_notice(reveal_required_error(options.address).message);
   return session.print({{"key", options.address},
@@ -107,7 +107,7 @@ Result<> run_draft_discard(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   const std::string action = tr("discard the draft of {}", options.address);
   if (session.dry_run) {
-    TRYV(session.call(client::make_request(contract::kReadDraft, {address})));
+    TRYV(session.call(api_client::make_request(contract::kReadDraft, {address})));
     TRYV(check_draft(session, options, address));
     return session.print_dry_run(action);
   }
@@ -139,8 +139,8 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
                                          .force = options.force,
                                          .precondition = {format_etag(options.if_match), {}}};
   if (session.dry_run) {
-    TRY(const http::ClientResponse draft, session.call(client::make_request(contract::kReadDraft, {address})));
-    TRYV(session.send_dry_run(client::make_request(contract::kPublishConfig, config)));
+    TRY(const http::ClientResponse draft, session.call(api_client::make_request(contract::kReadDraft, {address})));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kPublishConfig, config)));
     return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
   }
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
@@ -163,7 +163,7 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
   }
   const std::string action = tr_plural(seen.size(), "publish {} draft", "publish {} drafts", seen.size());
   if (session.dry_run) {
-    TRYV(session.send_dry_run(client::make_request(contract::kWriteConfigs, writes)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kWriteConfigs, writes)));
     return session.print({{"dry_run", true}, {"configs", contract::to_json(writes.configs)}},
                          [&] { return list + tr("would {}; nothing was changed\n", action); });
   }

@@ -7,19 +7,19 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/clients/known_instances.h"
+#include "cli/clients/instances.h"
 #include "cli/commands.h"
 #include "cli/configs/content_option.h"
 #include "cli/configs/git_source.h"
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/releases/change_request_option.h"
 #include "cli/releases/gray_targeting.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "model/formats.h"
 
 namespace cc::cli {
@@ -122,7 +122,7 @@ Result<> report_linked_configs(Session& session, const ConfigAddress& address, c
 
 Result<http::ClientResponse> read_gray_content(Session& session, const ConfigAddress& address, const std::string& name) {
   return session.call(
-      client::make_request(contract::kReadConfig, {.address = address, .gray_name = name, .value_mode = contract::kEncryptedValues}));
+      api_client::make_request(contract::kReadConfig, {.address = address, .gray_name = name, .value_mode = contract::kEncryptedValues}));
 }
 
 Result<> check_gray_change(Session& session, const GrayOptions& options, const contract::PutGrayReleaseRequest& change,
@@ -142,7 +142,7 @@ Result<> check_gray_change(Session& session, const GrayOptions& options, const c
     }
     TRYV(validate_content_on_server(session, address, format, content, hidden));
   }
-  TRYV(session.send_dry_run(client::make_request(contract::kPutGrayRelease, change)));
+  TRYV(session.send_dry_run(api_client::make_request(contract::kPutGrayRelease, change)));
   if (!is_new) TRYV(report_linked_configs(session, address, options.name));
   return content.empty() ? session.print_dry_run(action)
                          : print_release_preview(session, action, address, before, content, hidden);
@@ -218,7 +218,7 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
   if (options.change_request.is_set()) return propose_promotion(session, options, end.gray.address);
   if (session.dry_run) {
     const ConfigAddress& address = end.gray.address;
-    TRYV(session.send_dry_run(client::make_request(contract::kPromoteGrayRelease, end)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kPromoteGrayRelease, end)));
     TRYV(report_linked_configs(session, address, options.name));
     TRY(const http::ClientResponse gray, read_gray_content(session, address, options.name));
     return print_release_preview(session, tr("promote the gray release {} of {}", options.name, options.address),
@@ -234,7 +234,7 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
 Result<> abandon_gray(Session& session, const GrayOptions& options) {
   TRY(const contract::EndGrayReleaseRequest end, build_gray_end(options));
   if (session.dry_run) {
-    TRYV(session.send_dry_run(client::make_request(contract::kAbandonGrayRelease, end)));
+    TRYV(session.send_dry_run(api_client::make_request(contract::kAbandonGrayRelease, end)));
     TRYV(report_linked_configs(session, end.gray.address, options.name));
     return session.print_dry_run(tr("abandon the gray release {} of {}", options.name, options.address));
   }

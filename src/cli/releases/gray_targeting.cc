@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "model/quote.h"
 
 namespace cc::cli {

@@ -1,6 +1,6 @@
 #include "cli/releases/gray_title.h"
 
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "model/rollout.h"
 
 namespace cc::cli {

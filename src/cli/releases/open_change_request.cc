@@ -8,7 +8,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/identity/login.h"
 
 namespace cc::cli {
@@ -17,8 +17,8 @@ namespace {
 using contract::ChangeRequestItem;
 
 http::ClientRequest build_submit_request(const ChangeRequestPlan& plan) {
-  if (plan.number == 0) return client::make_request(contract::kOpenChangeRequest, plan.desired);
-  return client::make_request(contract::kUpdateChangeRequest,
+  if (plan.number == 0) return api_client::make_request(contract::kOpenChangeRequest, plan.desired);
+  return api_client::make_request(contract::kUpdateChangeRequest,
                             {.request = contract::make_change_request_ref(plan.number, plan.revision), .edit = plan.to_edit()});
 }
 
@@ -147,7 +147,7 @@ Result<> submit_change_request(Session& session, const ChangeRequestPlan& plan, 
   if (plan.is_empty()) return withdraw_request(session, plan);
   TRY(const http::ClientResponse response, session.call(build_submit_request(plan)));
   TRY(const auto request,
-      client::parse_response(contract::kOpenChangeRequest, response));  // that of an update is the same
+      api_client::parse_response(contract::kOpenChangeRequest, response));  // that of an update is the same
   return print_change_request(session, request);
 }
 
@@ -160,7 +160,7 @@ Result<> dry_run_change_request(Session& session, const ChangeRequestPlan& plan)
   return {};
 }
 
-Result<> print_change_request(Session& session, const client::ParsedResponse<contract::ChangeRequestResponse>& request) {
+Result<> print_change_request(Session& session, const api_client::ParsedResponse<contract::ChangeRequestResponse>& request) {
   if (request.status == "sent_back") {
     session.add_notice(
         tr("change request {0} stays sent back, because its content is unchanged; to see why: config-center "

@@ -60,6 +60,6 @@ Result<> submit_change_request(Session& session, const ChangeRequestPlan& plan, 
 // For --dry-run: returns the error of submit_change_request().
 Result<> dry_run_change_request(Session& session, const ChangeRequestPlan& plan);
 // Prints "opened change request 12 (prod): 2 configs".
-Result<> print_change_request(Session& session, const client::ParsedResponse<contract::ChangeRequestResponse>& request);
+Result<> print_change_request(Session& session, const api_client::ParsedResponse<contract::ChangeRequestResponse>& request);
 
 }  // namespace cc::cli

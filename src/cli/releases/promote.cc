@@ -15,14 +15,14 @@
 #include "cli/configs/release_output.h"
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/change_request_option.h"
-#include "cli/releases/older_drafts.h"
+#include "cli/releases/stale_drafts.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/gray/gray.h"
-#include "contract/places/environments.h"
+#include "contract/scopes/environments.h"
 #include "documents/keys/value_kind.h"
 #include "operations/deploy/steps/shell_script.h"
 
@@ -258,7 +258,7 @@ bool report_other_drafts(Session& session, const PromoteOptions& options, const 
 }
 
 Result<> print_promotion(Session& session, const PromoteOptions& options,
-                         const client::ParsedResponse<PromotionResponse>& promotion) {
+                         const api_client::ParsedResponse<PromotionResponse>& promotion) {
   const std::vector<PromotedConfig>& configs = promotion.configs;
   for (const PromotedConfig& config : configs) {
     report_warnings(session, config.address.to_string(), config.warnings);
@@ -331,7 +331,7 @@ Result<> run_promote(Session& session, PromoteOptions options) {
     options.from.pop_back();
   TRY(contract::PromotionRequest body, build_promotion_request(options));
   const bool proposes = options.change_request.is_set(), interactive = is_stdin_tty() && is_stderr_tty();
-  client::ParsedResponse<PromotionResponse> planned{};
+  api_client::ParsedResponse<PromotionResponse> planned{};
   if (session.dry_run || proposes || interactive) {
     body.dry_run = true;
     TRY(planned, session.call(contract::kPromote, body));

@@ -14,9 +14,9 @@
 #include "base/error_json.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
-#include "cli/clients/known_instances.h"
-#include "cli/signals.h"
-#include "cli/translated.h"
+#include "cli/clients/instances.h"
+#include "cli/deferred_signals.h"
+#include "cli/i18n.h"
 #include "contract/cluster/instances.h"
 #include "contract/gray/gray.h"
 #include "contract/gray/rollouts.h"
@@ -106,11 +106,11 @@ bool is_retryable_poll_error(const Error& error) {
 }
 
 // `start_revision`: a node that lacks this revision does not know the rollout.
-Result<client::ParsedResponse<RolloutStatus>> read_rollout_status(Session& session, const std::string& name, Revision start_revision) {
+Result<api_client::ParsedResponse<RolloutStatus>> read_rollout_status(Session& session, const std::string& name, Revision start_revision) {
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kReadRollout, {name}),
+      session.call(api_client::with_consistency(api_client::make_request(contract::kReadRollout, {name}),
                                       {.consistency = {}, .min_revision = std::to_string(start_revision)})));
-  return client::parse_response(contract::kReadRollout, response);
+  return api_client::parse_response(contract::kReadRollout, response);
 }
 
 }  // namespace

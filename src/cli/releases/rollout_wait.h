@@ -39,7 +39,7 @@ void report_skipped_rollout(const std::string& address, const std::string& skip_
 // wait_for_rollout() for a response with several configs, which is updated. First names those that needed no steps: they
 // stay published however the wait ends.
 template <class Response>
-Result<> wait_for_commit_rollout(Session& session, client::ParsedResponse<Response>& response) {
+Result<> wait_for_commit_rollout(Session& session, api_client::ParsedResponse<Response>& response) {
   for (const auto& config : response.published)
     report_skipped_rollout(config.address, config.rollout_skip_reason);
   if (!response.rollout) return {};

@@ -7,7 +7,7 @@
 
 #include "contract/change_requests/errors.h"
 #include "contract/configs/release_source.h"
-#include "contract/configs/wanted_format.h"
+#include "contract/configs/optional_format.h"
 
 namespace cc::contract {
 namespace {

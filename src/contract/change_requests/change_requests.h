@@ -8,7 +8,7 @@
 
 #include "contract/common.h"
 #include "contract/configs/key_summary.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "contract/gray/gray.h"
 #include "model/change_request.h"
 

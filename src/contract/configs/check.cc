@@ -1,6 +1,6 @@
 #include "contract/configs/check.h"
 
-#include "contract/configs/wanted_format.h"
+#include "contract/configs/optional_format.h"
 
 namespace cc::contract {
 

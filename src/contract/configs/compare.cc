@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text/text.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 
 namespace cc::contract {
 namespace {

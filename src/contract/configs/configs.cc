@@ -4,7 +4,7 @@
 #include <set>
 
 #include "contract/configs/errors.h"
-#include "contract/configs/wanted_format.h"
+#include "contract/configs/optional_format.h"
 
 namespace cc::contract {
 namespace {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "contract/configs/published.h"
-#include "documents/keys/text_search.h"
+#include "contract/configs/publish_response.h"
+#include "documents/search/text_search.h"
 
 namespace cc::contract {
 

@@ -1,7 +1,7 @@
 #include "contract/configs/explain.h"
 
 #include "contract/configs/errors.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "contract/configs/release_source.h"
 
 namespace cc::contract {

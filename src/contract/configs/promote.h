@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "contract/change_requests/change_requests.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 
 namespace cc::contract {
 
@@ -24,7 +24,7 @@ struct PromotionRequest {
 
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
-  std::vector<std::string> keys{};     // patterns (documents/keys/property_pattern.h); empty: all keys of each config
+  std::vector<std::string> keys{};     // patterns (documents/keys/key_patterns.h); empty: all keys of each config
   std::vector<std::string> overwrite_keys{}, keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
   Values values{};
   bool dry_run = false;  // the service follows Call::dry_run

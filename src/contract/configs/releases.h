@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "contract/common.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "model/gray_content_info.h"
-#include "model/touched.h"
+#include "model/changed_resources.h"
 
 namespace cc::contract {
 

@@ -4,7 +4,7 @@
 
 #include "base/text/text.h"
 #include "contract/configs/release_source.h"
-#include "contract/configs/wanted_format.h"
+#include "contract/configs/optional_format.h"
 #include "contract/errors.h"
 #include "contract/gray/errors.h"
 

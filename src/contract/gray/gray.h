@@ -9,7 +9,7 @@
 #include "contract/cluster/instances.h"
 #include "contract/cluster/nodes.h"
 #include "contract/common.h"
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "model/gray.h"
 
 namespace cc::contract {

@@ -1,6 +1,6 @@
 #include "contract/identity/ldap.h"
 
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 
 namespace cc::contract {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "contract/identity/dependent.h"
+#include "contract/identity/dependent_resource.h"
 #include "contract/identity/roles.h"
-#include "contract/places/environments.h"
+#include "contract/scopes/environments.h"
 #include "model/team.h"
 
 namespace cc::contract {

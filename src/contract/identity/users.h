@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "contract/identity/dependent.h"
+#include "contract/identity/dependent_resource.h"
 #include "contract/identity/roles.h"
 
 namespace cc::contract {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 
 namespace cc::contract {
 

@@ -3,12 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "documents/formats/env.h"
 #include "documents/formats/format.h"
-#include "documents/keys/copy_keys.h"
+#include "documents/edit/copy_keys.h"
 #include "documents/keys/flat_keys.h"
-#include "documents/keys/set_value.h"
+#include "documents/edit/set_value.h"
 
 namespace cc {
 namespace {

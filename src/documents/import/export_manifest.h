@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "model/types.h"
 
 namespace cc {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "documents/import/export_manifest.h"
 #include "model/name_mappings.h"
 

@@ -9,7 +9,7 @@
 
 #include "base/text/text.h"
 #include "documents/formats/text_scan.h"
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 #include "model/types.h"
 
 namespace cc {

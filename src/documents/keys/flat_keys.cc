@@ -9,8 +9,8 @@
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
-#include "documents/keys/flat_tree.h"
-#include "documents/keys/written_keys.h"
+#include "documents/keys/tree_node.h"
+#include "documents/keys/verbatim_keys.h"
 
 namespace cc {
 namespace {

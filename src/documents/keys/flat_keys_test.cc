@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "documents/formats/format.h"
 
 namespace cc {

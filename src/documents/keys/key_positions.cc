@@ -16,7 +16,7 @@
 #include "documents/formats/toml.h"
 #include "documents/formats/yaml_cpp_workarounds.h"
 #include "documents/keys/block_yaml.h"
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 #include "documents/keys/json_token.h"
 
 namespace cc {

@@ -13,7 +13,7 @@
 
 #include "base/text/text.h"
 #include "documents/keys/errors.h"
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc {
 namespace {

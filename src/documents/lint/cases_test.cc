@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "documents/lint/check.h"
 
 namespace cc::lint {

@@ -8,7 +8,7 @@
 #include "base/text/text.h"
 #include "documents/formats/errors.h"
 #include "documents/formats/format.h"
-#include "documents/keys/plain_secrets.h"
+#include "documents/search/plaintext_secrets.h"
 #include "documents/lint/errors.h"
 #include "documents/lint/format_rules.h"
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "documents/lint/problem.h"
-#include "documents/lint/reader.h"
+#include "documents/lint/parser.h"
 #include "model/types.h"
 
 namespace cc::lint {
@@ -20,7 +20,7 @@ Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 // of Git LFS, only that error. Takes O(n log n).
 std::vector<Problem> check(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
-// A warning for each password in clear text (documents/keys/plain_secrets.h), without the text of its line.
+// A warning for each password in clear text (documents/search/plaintext_secrets.h), without the text of its line.
 std::vector<Problem> check_passwords(Format format, std::string_view content);
 
 // Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order

@@ -11,8 +11,8 @@
 
 #include "documents/lint/errors.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/reader.h"
-#include "documents/lint/tool_files.h"
+#include "documents/lint/parser.h"
+#include "documents/lint/tool_detector.h"
 
 namespace cc::lint {
 

@@ -6,7 +6,7 @@
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
 
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "documents/lint/check.h"
 
 namespace cc::lint {

@@ -12,7 +12,7 @@
 #include "documents/formats/yaml_visitor.h"
 #include "documents/lint/format_rules.h"
 #include "documents/lint/spring_key.h"
-#include "documents/lint/tool_files.h"
+#include "documents/lint/tool_detector.h"
 #include "documents/lint/yaml_plain_scalar.h"
 #include "documents/lint/yaml_rules.h"
 #include "documents/lint/yaml_structure.h"

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "documents/keys/flat_tree.h"
-#include "documents/lint/reader.h"
+#include "documents/keys/tree_node.h"
+#include "documents/lint/parser.h"
 
 namespace cc::lint {
 

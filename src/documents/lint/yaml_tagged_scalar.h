@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "documents/lint/reader.h"
+#include "documents/lint/parser.h"
 
 namespace cc::lint {
 

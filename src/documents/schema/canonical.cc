@@ -11,7 +11,7 @@
 namespace cc::schema {
 namespace {
 
-// The same notation as in the trees of documents: documents/keys/flat_tree.h.
+// The same notation as in the trees of documents: documents/keys/tree_node.h.
 double special_number(std::string_view text) {
   if (text == "NaN") return std::numeric_limits<double>::quiet_NaN();
   return text.starts_with('-') ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc::schema {
 

@@ -10,7 +10,7 @@
 #include "documents/formats/format.h"
 #include "documents/schema/canonical.h"
 #include "documents/schema/errors.h"
-#include "documents/schema/references.h"
+#include "documents/schema/reference_resolver.h"
 #include "documents/schema/subschema.h"
 
 namespace cc::schema {

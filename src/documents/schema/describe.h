@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "base/error.h"
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc::schema {
 

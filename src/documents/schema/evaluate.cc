@@ -14,9 +14,9 @@
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
 #include "documents/schema/errors.h"
-#include "documents/schema/merge_documents.h"
+#include "documents/schema/merge_trees.h"
 #include "documents/schema/property_types.h"
-#include "documents/schema/violation_report.h"
+#include "documents/schema/violation_collector.h"
 
 namespace cc::schema {
 namespace {

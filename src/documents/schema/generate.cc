@@ -13,7 +13,7 @@
 #include "documents/schema/canonical.h"
 #include "documents/schema/describe.h"
 #include "documents/schema/errors.h"
-#include "documents/schema/readings.h"
+#include "documents/schema/interpretations.h"
 #include "documents/schema/schema.h"
 #include "documents/schema/subschema.h"
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "documents/keys/flat_tree.h"
+#include "documents/keys/tree_node.h"
 
 namespace cc::schema {
 

@@ -10,7 +10,7 @@
 #include "documents/lint/check.h"
 #include "documents/schema/errors.h"
 #include "documents/schema/evaluate.h"
-#include "documents/schema/readings.h"
+#include "documents/schema/interpretations.h"
 
 namespace cc::schema {
 namespace {

@@ -17,7 +17,7 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "documents/lint/problem.h"
-#include "documents/lint/reader.h"
+#include "documents/lint/parser.h"
 #include "model/types.h"
 
 namespace cc::schema {

@@ -11,7 +11,7 @@
 #include <boost/asio/cancellation_signal.hpp>
 
 #include "base/clock.h"
-#include "net/grpc/http2.h"
+#include "net/grpc/http2_session.h"
 #include "net/grpc/message.h"
 #include "net/grpc/server.h"
 #include "net/http/proxy/proxy_protocol_reader.h"

@@ -10,9 +10,9 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "net/grpc/connection.h"
-#include "net/grpc/http2.h"
+#include "net/grpc/http2_session.h"
 #include "net/grpc/server.h"
-#include "net/http/proxy/warning_limit.h"
+#include "net/http/log_rate_limiter.h"
 
 namespace cc::grpc {
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "net/grpc/http2.h"
+#include "net/grpc/http2_session.h"
 
 namespace cc::grpc {
 

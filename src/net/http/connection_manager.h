@@ -12,12 +12,12 @@
 
 #include <boost/asio/steady_timer.hpp>
 
-#include "base/async/turn_queue.h"
+#include "base/async/time_slice_limiter.h"
 #include "base/clock.h"
 #include "net/http/connection.h"
 #include "net/http/disconnect_watcher.h"
 #include "net/http/message/compression.h"
-#include "net/http/proxy/warning_limit.h"
+#include "net/http/log_rate_limiter.h"
 #include "net/http/server.h"
 #include "net/http/transport/transport.h"
 

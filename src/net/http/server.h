@@ -24,7 +24,7 @@
 #include "base/crypto/certificate.h"
 #include "base/result.h"
 #include "net/http/message/request_response.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "net/http/resource_usage.h"
 #include "net/http/router.h"
 

@@ -1,6 +1,6 @@
 #include <fmt/format.h>
 
-#include "operations/deploy/files/server_settings.h"
+#include "operations/deploy/files/datastore_settings.h"
 #include "operations/playground/component_group.h"
 
 namespace cc::playground {

@@ -11,9 +11,9 @@
 #include "server/api/errors.h"
 #include "server/api/request_fingerprint.h"
 #include "server/identity/allowed_hosts.h"
-#include "server/service/cluster/audit_writer.h"
-#include "server/service/configs/property_sources.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/audit/audit_writer.h"
+#include "server/service/reads/property_sources.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api {
 namespace {

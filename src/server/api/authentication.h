@@ -8,7 +8,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "net/http/message/request_response.h"
-#include "server/service/cluster/instance_tracking.h"
+#include "server/service/instances/instance_tracking.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/context.h"
 
@@ -60,7 +60,7 @@ inline constexpr std::string_view kNativeProtocol = "config-center";  // as Inst
 // The data center that a request of Consul names; empty if it names none.
 std::string requested_datacenter(const http::Request& request);
 
-// The sender of the request, for server/service/cluster/instance_tracking.h. It refers to `request` and `caller`.
+// The sender of the request, for server/service/instances/instance_tracking.h. It refers to `request` and `caller`.
 service::Requester make_requester(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
                                 InstanceIdentity instance);
 
@@ -97,7 +97,7 @@ void mark_rejection_if_stale(const service::ServiceContext& services, http::Resp
 // A response that is available immediately, as the result of a handler.
 Task<http::Response> make_ready_response(http::Response response);
 // For a response that tells a client of changes, and was built from the view as it is now:
-// server/service/cluster/settled.h.
+// server/service/cluster/propagation.h.
 Task<http::Response> respond_after_propagation(service::ServiceContext& services, http::Response response);
 
 }  // namespace cc::api

@@ -8,7 +8,7 @@
 #include "base/error_json.h"
 #include "base/system/ip_address.h"
 #include "net/http/errors.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "server/api/authentication.h"
 #include "server/api/errors.h"
 #include "server/api/guard_secrets.h"

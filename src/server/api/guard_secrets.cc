@@ -1,7 +1,7 @@
 #include "server/api/guard_secrets.h"
 
 #include "server/api/authentication.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api {
 

@@ -1,5 +1,5 @@
 // The last step of each HTTP request that has touched a secret, in all protocols:
-// server/service/secrets/open_secrets.h.
+// server/service/secrets/secret_access.h.
 #pragma once
 
 #include "base/async/task.h"

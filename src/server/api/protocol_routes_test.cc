@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "net/http/router.h"
 #include "server/api/protocol.h"
 #include "server/service/test_node.h"

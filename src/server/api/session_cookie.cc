@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "server/api/authentication.h"
 #include "server/api/errors.h"
 

@@ -1,7 +1,7 @@
 #include "server/archive/access_check.h"
 
 #include "server/archive/errors.h"
-#include "server/archive/primary.h"
+#include "server/archive/primary_connection.h"
 #include "server/archive/schema.h"
 
 namespace cc::archive {

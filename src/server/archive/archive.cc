@@ -10,15 +10,15 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "server/archive/differences.h"
+#include "server/archive/mismatches.h"
 #include "server/archive/errors.h"
 #include "server/archive/logger.h"
-#include "server/archive/pool.h"
-#include "server/archive/primary.h"
+#include "server/archive/connection_pool.h"
+#include "server/archive/primary_connection.h"
 #include "server/archive/projection.h"
 #include "server/archive/queries.h"
-#include "server/archive/servers.h"
-#include "store/state/feed/projection_stall.h"
+#include "server/archive/server_monitor.h"
+#include "store/state/feed/stall_detector.h"
 #include "store/state/queries/page.h"
 
 namespace cc::archive {

@@ -21,9 +21,9 @@
 #include "base/system/file.h"
 #include "model/gray_content_info.h"
 #include "model/projection_status.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "model/types.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::archive {

@@ -1,4 +1,4 @@
-// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/record_table.h). The type
+// Records as rows of PostgreSQL, by the same tables of columns as in the state (store/state/tables/record_table.h). The type
 // of a member decides the type of its column.
 #pragma once
 
@@ -15,7 +15,7 @@
 #include "base/text/text.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
-#include "store/state/record_table.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::archive {
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "embedded/archive_migrations.h"
-#include "store/state/history_columns.h"
+#include "store/state/tables/history_columns.h"
 
 namespace cc::archive {
 namespace {

@@ -15,7 +15,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "server/archive/watchdog.h"
+#include "server/archive/socket_watchdog.h"
 
 namespace cc::archive {
 

@@ -7,7 +7,7 @@
 #include "base/crypto/crypto.h"
 #include "server/archive/dump_rows.h"
 #include "server/archive/errors.h"
-#include "server/archive/primary.h"
+#include "server/archive/primary_connection.h"
 #include "server/archive/schema.h"
 
 namespace cc::archive {

@@ -11,7 +11,7 @@
 #include "base/system/file.h"
 #include "model/types.h"
 #include "server/archive/archive.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 
 namespace cc::archive {
 

@@ -9,10 +9,10 @@
 
 #include "base/async/event_notifier.h"
 #include "base/clock.h"
-#include "server/archive/pool.h"
-#include "server/archive/servers.h"
-#include "server/archive/writer.h"
-#include "store/state/feed/projection_feed.h"
+#include "server/archive/connection_pool.h"
+#include "server/archive/server_monitor.h"
+#include "server/archive/batch_writer.h"
+#include "store/state/feed/change_feed.h"
 
 namespace cc::archive {
 

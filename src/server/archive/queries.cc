@@ -8,7 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "server/archive/columns.h"
-#include "store/state/history_columns.h"
+#include "store/state/tables/history_columns.h"
 
 namespace cc::archive {
 namespace {

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "model/gray_content_info.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::archive {

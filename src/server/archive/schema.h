@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "server/archive/connection.h"
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 
 namespace cc::archive {
 

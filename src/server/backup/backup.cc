@@ -14,9 +14,9 @@
 #include "server/backup/corruption_error.h"
 #include "server/backup/errors.h"
 #include "server/backup/local_storage.h"
-#include "server/backup/scratch_folder.h"
-#include "server/backup/sealed_file.h"
-#include "store/sealing/keyring.h"
+#include "server/backup/scratch_directory.h"
+#include "server/backup/encrypted_file.h"
+#include "store/encryption/keyring.h"
 #include "store/state/sqlite/snapshot.h"
 
 namespace cc::backup {
@@ -381,9 +381,9 @@ Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_vi
     return fail(errors::BackupHasNoConfig{.prefix = prefix, .revision = manifest.summary.position.revision});
   TRY(const std::string wrapped, state::read_file_keyring(temp.state_file()));
   if (wrapped.empty()) return found;
-  TRY(const auto keyring, sealing::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
+  TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
   for (ReleasePtr& release : found) {
-    TRY(release, sealing::decrypt_release(&keyring, std::move(release)));
+    TRY(release, encryption::decrypt_release(&keyring, std::move(release)));
   }
   return found;
 }

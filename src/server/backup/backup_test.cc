@@ -7,9 +7,9 @@
 
 #include "base/crypto/crypto.h"
 #include "base/system/process.h"
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "server/backup/local_storage.h"
-#include "server/backup/sealed_file.h"
+#include "server/backup/encrypted_file.h"
 #include "store/proto/command.pb.h"
 #include "store/state/state.h"
 

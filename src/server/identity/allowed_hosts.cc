@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text/text.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

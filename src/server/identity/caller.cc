@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "model/scope_phrase.h"
+#include "model/scope_message.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

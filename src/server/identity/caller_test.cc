@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_errors.h"
-#include "model/scope_phrase.h"
+#include "base/error_matchers.h"
+#include "model/scope_message.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

@@ -2,7 +2,7 @@
 
 #include "base/crypto/crypto.h"
 #include "model/roles.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 
 namespace cc::identity {
 

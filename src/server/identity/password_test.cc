@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sodium.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 
 namespace cc::identity {
 namespace {

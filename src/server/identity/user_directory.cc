@@ -7,7 +7,7 @@
 
 #include "base/text/text.h"
 #include "model/workload_rule.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
 #include "server/identity/token.h"
 #include "server/identity/workload_rules.h"

@@ -17,7 +17,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "base/shared_list.h"
+#include "base/shared_sorted_list.h"
 #include "model/roles.h"
 #include "model/team.h"
 #include "model/types.h"
@@ -34,7 +34,7 @@ using Users = SharedSortedList<User, &User::name>;
 using AccessKeys = SharedSortedList<AccessKey, &AccessKey::id>;
 using RevokedTokens = std::unordered_map<std::string, Timestamp>;  // token id → its expiry
 
-// Settings for checking contents: server/service/checks/lint_and_schema_policy.h.
+// Settings for checking contents: server/service/checks/content_policy.h.
 struct ContentRules {
   using StringListMap = std::unordered_map<std::string, std::vector<std::string>>;
   StringListMap parsers;           // by application: "spring-boot@3.5"

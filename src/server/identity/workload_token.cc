@@ -9,7 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "model/release_source.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
 
 namespace cc::identity {

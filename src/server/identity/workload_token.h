@@ -50,7 +50,7 @@ struct Workload {
 };
 using WorkloadPtr = std::shared_ptr<const Workload>;
 
-// Knows the issuers and their keys, but does no I/O: server/node/issuer_keys.h fetches the keys. Thread-safe.
+// Knows the issuers and their keys, but does no I/O: server/node/issuer_key_refresher.h fetches the keys. Thread-safe.
 class WorkloadVerifier {
  public:
   struct Issuer {

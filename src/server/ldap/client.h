@@ -19,7 +19,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "server/ldap/options.h"
-#include "server/ldap/people.h"
+#include "server/ldap/user_searcher.h"
 
 namespace cc::ldap {
 

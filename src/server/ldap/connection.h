@@ -14,7 +14,7 @@
 #include "base/clock.h"
 #include "base/crypto/certificate.h"
 #include "base/result.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 #include "server/ldap/options.h"
 #include "server/ldap/search.h"
 

@@ -10,10 +10,10 @@
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
 #include "server/node/errors.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
-#include "server/service/cluster/raft_group.h"
+#include "server/service/cluster/raft_cluster.h"
 #include "store/consensus/membership/errors.h"
 
 namespace cc::node {

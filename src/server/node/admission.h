@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/result.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {

@@ -15,12 +15,12 @@
 #include <fmt/format.h>
 
 #include "base/error_json.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 #include "base/text/text.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "server/identity/password.h"
 #include "server/node/errors.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/logger.h"
 #include "server/node/state_machine.h"
 #include "server/service/secrets/key_rotation.h"
@@ -82,7 +82,7 @@ Result<> handle_password_reset(const ControlContext& context, std::string_view u
   set_password.set_name(std::string(user));
   set_password.set_reset(true);
   TRY(const std::string hash, identity::hash_password(std::string(password)));
-  const sealing::KeyringPtr keyring = context.state_machine.keyring();
+  const encryption::KeyringPtr keyring = context.state_machine.keyring();
   if (!keyring) return fail(service::encryption_not_ready_error());
   command.set_encryption_key_id(keyring->latest_key_id());
   set_password.set_password_hash(keyring->encrypt(password_encryption_context(user), hash));

@@ -19,17 +19,17 @@
 #include "net/grpc/server.h"
 #include "net/http/router.h"
 #include "net/http/server.h"
-#include "net/monitor/request_counts.h"
-#include "server/api/nacos/clients.h"
+#include "monitoring/request_stats.h"
+#include "server/api/nacos/grpc_clients.h"
 #include "server/api/probe/proxy_probe.h"
 #include "server/api/sso/routes.h"
 #include "server/node/control_socket.h"
 #include "server/node/settings/settings.h"
 #include "server/node/state_machine.h"
-#include "server/node/wake_up_policy.h"
+#include "server/node/preemption_policy.h"
 #include "server/notifications/options.h"
-#include "server/service/access/key_uses.h"
-#include "server/service/cluster/backup_list.h"
+#include "server/service/access/key_usage.h"
+#include "server/service/storage/backup_catalog.h"
 #include "server/service/cluster/recent_metrics.h"
 #include "server/service/context.h"
 #include "store/view/config_view.h"
@@ -123,9 +123,9 @@ class IoThread {
   };
   Stats stats() const;  // call it on this I/O thread
   asio::io_context& io() { return io_; }
-  const monitor::RequestStats& request_counts() const { return request_counts_; }
+  const monitoring::RequestStats& request_counts() const { return request_counts_; }
   const CounterMap& read_counts() const { return *services_.read_counts; }
-  const monitor::Histogram& watch_latency() const { return watch_latency_; }
+  const monitoring::Histogram& watch_latency() const { return watch_latency_; }
 
  private:
   // A separate port that serves one environment of a protocol at its root, for clients that cannot use a path.
@@ -154,9 +154,9 @@ class IoThread {
   service::ServiceContext services_;
   http::Router router_, not_ready_router_, metrics_router_;
   bool serving_ = false;
-  monitor::RequestStats request_counts_;
+  monitoring::RequestStats request_counts_;
   PreemptionPolicy preemption_policy_{dependencies_.preemption_deadline};
-  monitor::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
+  monitoring::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
   std::unique_ptr<http::Server> server_, metrics_server_;
   std::list<ProtocolListener> protocol_listeners_;
   std::optional<api::nacos::GrpcClientRegistry> nacos_clients_;  // must outlive nacos_server_

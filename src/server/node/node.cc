@@ -25,41 +25,41 @@
 #include "server/identity/provider_claims.h"
 #include "server/ldap/client.h"
 #include "server/node/admission.h"
-#include "server/node/audit_file.h"
+#include "server/node/audit_file_writer.h"
 #include "server/node/backup/backup_list.h"
-#include "server/node/backup/postgres_history_backup.h"
+#include "server/node/backup/archive_backup.h"
 #include "server/node/backup/restore.h"
-#include "server/node/backup/scheduled_backups.h"
+#include "server/node/backup/backup_scheduler.h"
 #include "server/node/control_socket.h"
 #include "server/node/disk_reserve.h"
-#include "server/node/edge_copy.h"
+#include "server/node/edge_copy_factory.h"
 #include "server/node/errors.h"
 #include "server/node/index_updater.h"
 #include "server/node/io_thread.h"
-#include "server/node/issuer_keys.h"
+#include "server/node/issuer_key_refresher.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/leader/job_list.h"
 #include "server/node/leader/leader_jobs.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/logger.h"
-#include "server/node/lost_majority.h"
+#include "server/node/quorum_recovery.h"
 #include "server/node/maintenance.h"
 #include "server/node/monitoring/alert_sender.h"
 #include "server/node/monitoring/metrics.h"
 #include "server/node/monitoring/metrics_sampler.h"
-#include "server/node/own_keys.h"
+#include "server/node/keyring_monitor.h"
 #include "server/node/settings/initial_mappings.h"
 #include "server/node/settings/ldap_options.h"
 #include "server/node/settings/peers.h"
-#include "server/node/shared_limits.h"
+#include "server/node/distributed_limits.h"
 #include "server/node/state_machine.h"
-#include "server/node/waiting_for_cluster.h"
-#include "server/node/wake_up_policy.h"
+#include "server/node/not_ready.h"
+#include "server/node/preemption_policy.h"
 #include "server/service/access/login_queue.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/status.h"
-#include "server/service/cluster/survey.h"
-#include "store/state/sqlite/damage_watch.h"
+#include "server/service/cluster/fan_out.h"
+#include "store/state/sqlite/corruption_listener.h"
 
 namespace cc::node {
 namespace {
@@ -251,7 +251,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .listen_address = settings.raft.listen,
                                  .secret = settings.raft.secret,
                                  .previous_secret = settings.raft.previous_secret,
-                                 .encryption_public_key = sealing::derive_public_key(settings.security.encryption_key),
+                                 .encryption_public_key = encryption::derive_public_key(settings.security.encryption_key),
                                  .tls_certificate_file = settings.raft.tls_certificate_file,
                                  .tls_key_file = settings.raft.tls_key_file,
                                  .tls_ca_file = settings.raft.tls_ca_file,

@@ -12,7 +12,7 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/types.h"
-#include "server/node/data_folder.h"
+#include "server/node/data_directory.h"
 #include "server/node/settings/certificate_warnings.h"
 #include "server/node/settings/settings.h"
 
@@ -29,7 +29,7 @@ class Node {
     // The state is damaged, or differs from that of the majority: the node must be stopped at once, and must not use
     // this state again. May be called repeatedly, also while the node starts or stops.
     std::function<void(const std::string& reason)> on_corrupt_state = [](const std::string&) {};
-    // With backup.restore_from, at most once: no node has data, and this one is to restore (backup/first_restore.h).
+    // With backup.restore_from, at most once: no node has data, and this one is to restore (backup/bootstrap_restore.h).
     std::function<void()> on_restore_allowed = [] {};
   };
 

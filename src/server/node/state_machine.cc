@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/system/resources.h"
-#include "server/service/access/load_user_directory.h"
+#include "server/service/access/user_directory_builder.h"
 #include "server/service/secrets/content_encryption.h"
-#include "store/sealing/sealed_values_in_text.h"
+#include "store/encryption/inline_values.h"
 
 namespace cc::node {
 namespace {
@@ -32,11 +32,11 @@ constexpr unsigned kMaxLoadThreads = 4;
 // So many are loaded in less than a tenth of a second. A node with more serves while it loads them.
 constexpr std::size_t kMaxEagerLoadConfigs = 10'000;
 
-Result<view::PackedReleasePtr> decrypt_and_pack(const sealing::Keyring* keyring, Release& release, std::string_view frame) {
+Result<view::PackedReleasePtr> decrypt_and_pack(const encryption::Keyring* keyring, Release& release, std::string_view frame) {
   if (!release.gray_releases && !is_encrypted(release.content.unchecked_bytes()) &&
-      !sealing::has_encrypted_values(release.content.unchecked_bytes()))
+      !encryption::has_encrypted_values(release.content.unchecked_bytes()))
     return view::PackedRelease::pack(std::move(release), frame);
-  TRY(const ReleasePtr decrypted, sealing::decrypt_release(keyring, std::make_shared<const Release>(std::move(release))));
+  TRY(const ReleasePtr decrypted, encryption::decrypt_release(keyring, std::make_shared<const Release>(std::move(release))));
   return view::PackedRelease::pack(decrypted);
 }
 
@@ -107,12 +107,12 @@ Result<identity::UserDirectoryPtr> StateMachine::read_user_directory(bool full_r
 Result<> StateMachine::read_keyring() {
   TRY(const std::string wrapped, state_.read_keyring());
   if (wrapped.empty()) return {};
-  auto keyring = sealing::Keyring::unwrap(wrapped, encryption_keys_);
+  auto keyring = encryption::Keyring::unwrap(wrapped, encryption_keys_);
   if (!keyring && keyring.error().code == Code::invalid_argument && !encryption_keys_.empty())
-    keyring = sealing::Keyring::unwrap_for_observer(wrapped, encryption_keys_.front());
+    keyring = encryption::Keyring::unwrap_for_observer(wrapped, encryption_keys_.front());
   if (!keyring) return fail(std::move(keyring).error());
   const std::lock_guard lock(keyring_mutex_);
-  keyring_ = std::make_shared<const sealing::Keyring>(*std::move(keyring));
+  keyring_ = std::make_shared<const encryption::Keyring>(*std::move(keyring));
   return {};
 }
 
@@ -120,13 +120,13 @@ Result<> StateMachine::read_keyring() {
 // serves other environments.
 Result<bool> StateMachine::update_keyring(const state::ChangeSet& changes) {
   if (!changes.keyring_changed) return false;
-  const sealing::KeyringPtr before = keyring_;
+  const encryption::KeyringPtr before = keyring_;
   TRYV(read_keyring());
   if (!before) return !changes.events.empty();
   return !keyring_->contains_all_keys(*before) || (!before->has_root_keys() && !before->contains_all_keys(*keyring_));
 }
 
-sealing::KeyringPtr StateMachine::keyring() const {
+encryption::KeyringPtr StateMachine::keyring() const {
   const std::lock_guard lock(keyring_mutex_);
   return keyring_;
 }
@@ -200,7 +200,7 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
   update->logins = changes.logins;
   for (const ConfigEvent& event : changes.events) {
     if (!with_releases) break;
-    TRY(const ReleasePtr decrypted, sealing::decrypt_release(keyring_.get(), event.release));
+    TRY(const ReleasePtr decrypted, encryption::decrypt_release(keyring_.get(), event.release));
     update->releases.push_back(view::PackedRelease::pack(decrypted));
   }
   update->unlocked_users = changes.unlocked_users;

@@ -12,17 +12,17 @@
 #include <vector>
 
 #include "base/async/event_notifier.h"
-#include "model/event.h"
+#include "model/config_event.h"
 #include "server/identity/user_directory.h"
 #include "server/node/monitoring/counters.h"
 #include "store/consensus/log.h"
-#include "store/sealing/keyring.h"
-#include "store/state/apply/full_disk_commands.h"
-#include "store/state/apply/leader_time.h"
-#include "store/state/apply/observer_commands.h"
+#include "store/encryption/keyring.h"
+#include "store/state/commands/full_disk_commands.h"
+#include "store/state/commands/leader_time.h"
+#include "store/state/commands/observer_commands.h"
 #include "store/state/state.h"
 #include "store/view/packed_release.h"
-#include "store/view/release_parts.h"
+#include "store/view/shard_loader.h"
 
 namespace cc::node {
 
@@ -35,7 +35,7 @@ struct StateUpdate {
   std::optional<Revision> purged_revision;        // PurgeWatermark::revision, if it has changed
   std::shared_ptr<const ChangedResourceSet> touched;      // by the commits since the last message; null with `full_reload`
   identity::UserDirectoryPtr user_directory;           // set if it has changed
-  sealing::KeyringPtr keyring;                    // set if it has changed
+  encryption::KeyringPtr keyring;                    // set if it has changed
   std::shared_ptr<const state::SchemaSet> schemas;  // set if they have changed
   std::shared_ptr<const NameMappings> mappings;   // set if they have changed
   identity::RevokedTokens revoked_tokens;         // tokens revoked since the newest directory
@@ -71,7 +71,7 @@ class StateMachine final : public consensus::StateMachine {
   Result<> start_serving(BroadcastFunction broadcast, LoadErrorCallback on_load_error = {});
 
   // As of the last delivered command; null if there is none. Any thread.
-  sealing::KeyringPtr keyring() const;
+  encryption::KeyringPtr keyring() const;
 
   AppliedPosition last_applied() const override;
   std::string cluster_id() const override { return state_.position().cluster_id; }
@@ -111,11 +111,11 @@ class StateMachine final : public consensus::StateMachine {
   identity::AuthPolicy policy_;
   std::vector<std::string> encryption_keys_;
   mutable std::mutex keyring_mutex_;
-  sealing::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
+  encryption::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
   BroadcastFunction broadcast_;          // empty until start_serving()
   std::shared_ptr<const state::SchemaSet> schemas_;
   identity::UserDirectoryPtr user_directory_;
-  sealing::KeyringPtr user_directory_keyring_;  // that has opened its credentials
+  encryption::KeyringPtr user_directory_keyring_;  // that has opened its credentials
   Revision delivered_revision_ = 0;                    // the newest delivered revision
   bool needs_full_reload_ = false;                       // the I/O threads lack changes: the next message contains everything
   bool cluster_id_sent_ = false;                        // the I/O threads have received the cluster id

@@ -3,7 +3,7 @@
 #include "base/system/ip_address.h"
 #include "base/system/local_addresses.h"
 #include "model/quote.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/notifications/errors.h"
 
 namespace cc::notifications {

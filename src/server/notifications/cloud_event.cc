@@ -7,7 +7,7 @@
 
 #include "base/text/text.h"
 #include "model/audit_action.h"
-#include "server/notifications/change_text.h"
+#include "server/notifications/message_text.h"
 #include "server/notifications/public_details.h"
 
 namespace cc::notifications {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "server/notifications/description.h"
+#include "server/notifications/change_describer.h"
 
 namespace cc::notifications {
 

@@ -7,7 +7,7 @@
 
 #include "base/text/text.h"
 #include "model/quote.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "server/notifications/cloud_event.h"
 #include "server/notifications/detail_lines.h"
 #include "server/notifications/errors.h"
@@ -57,7 +57,7 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
 
 }  // namespace
 
-Result<Receiver> decrypt_receiver(const sealing::Keyring* keyring, const Subscription& subscription) {
+Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription) {
   if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
   Receiver receiver{.receiver_type = subscription.receiver_type, .language = subscription.language, .address = {}, .secret = {}};
   TRY(auto address, keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.address));
@@ -68,11 +68,11 @@ Result<Receiver> decrypt_receiver(const sealing::Keyring* keyring, const Subscri
   return receiver;
 }
 
-std::string encrypt_address(const sealing::Keyring& keyring, std::string_view subscription, std::string_view address) {
+std::string encrypt_address(const encryption::Keyring& keyring, std::string_view subscription, std::string_view address) {
   return keyring.encrypt(receiver_encryption_context(subscription, "address"), address);
 }
 
-std::string encrypt_secret(const sealing::Keyring& keyring, std::string_view subscription, std::string_view secret) {
+std::string encrypt_secret(const encryption::Keyring& keyring, std::string_view subscription, std::string_view secret) {
   return keyring.encrypt(receiver_encryption_context(subscription, "secret"), secret);
 }
 

@@ -11,10 +11,10 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "model/subscription.h"
-#include "server/notifications/description.h"
+#include "server/notifications/change_describer.h"
 #include "server/notifications/message_formats.h"
 #include "server/notifications/options.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 
 namespace cc::notifications {
 
@@ -25,10 +25,10 @@ struct Receiver {
   std::string address{}, secret{};
 };
 // Returns corruption if they cannot be decrypted.
-Result<Receiver> decrypt_receiver(const sealing::Keyring* keyring, const Subscription& subscription);
+Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription);
 // The encrypted form in the state. The same text of the same subscription always gives the same bytes.
-std::string encrypt_address(const sealing::Keyring& keyring, std::string_view subscription, std::string_view address);
-std::string encrypt_secret(const sealing::Keyring& keyring, std::string_view subscription, std::string_view secret);
+std::string encrypt_address(const encryption::Keyring& keyring, std::string_view subscription, std::string_view address);
+std::string encrypt_secret(const encryption::Keyring& keyring, std::string_view subscription, std::string_view secret);
 
 // Returns invalid_argument with the required format if the address or the secret is invalid for the message form.
 Result<> validate_receiver(const Options& options, const Receiver& receiver);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "model/types.h"
-#include "server/notifications/description.h"
+#include "server/notifications/change_describer.h"
 
 namespace cc::notifications {
 

@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "model/subscription.h"
-#include "server/notifications/change_text.h"
-#include "server/notifications/http_and_mail_client.h"
+#include "server/notifications/message_text.h"
+#include "server/notifications/outbound_client.h"
 #include "server/notifications/signature.h"
 
 namespace cc::notifications {

@@ -7,7 +7,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/system/file.h"
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "server/notifications/cloud_event.h"
 #include "server/notifications/message_batch.h"
 

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "server/notifications/http_and_mail_client.h"
+#include "server/notifications/outbound_client.h"
 
 namespace cc::notifications {
 

@@ -4,7 +4,7 @@
 
 #include "base/text/text.h"
 #include "server/redis/errors.h"
-#include "server/redis/keys.h"
+#include "server/redis/key_builder.h"
 
 namespace cc::redis {
 namespace {

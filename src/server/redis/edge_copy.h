@@ -6,9 +6,9 @@
 #include <stop_token>
 #include <string>
 
-#include "server/redis/copy_monitor.h"
-#include "server/redis/copy_writer.h"
-#include "server/redis/status.h"
+#include "server/redis/edge_copy_monitor.h"
+#include "server/redis/edge_copy_writer.h"
+#include "server/redis/status_tracker.h"
 
 namespace cc::redis {
 

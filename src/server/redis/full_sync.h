@@ -9,10 +9,10 @@
 #include <cstdint>
 
 #include "base/clock.h"
-#include "server/redis/keys.h"
+#include "server/redis/key_builder.h"
 #include "server/redis/position.h"
-#include "server/redis/redis.h"
-#include "store/state/feed/projection_feed.h"
+#include "server/redis/connection.h"
+#include "store/state/feed/change_feed.h"
 
 namespace cc::redis {
 

@@ -9,9 +9,9 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "model/types.h"
-#include "server/redis/keys.h"
-#include "server/redis/redis.h"
-#include "store/state/feed/projection_feed.h"
+#include "server/redis/key_builder.h"
+#include "server/redis/connection.h"
+#include "store/state/feed/change_feed.h"
 
 namespace cc::redis {
 

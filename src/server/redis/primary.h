@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "base/system/host_port.h"
-#include "server/redis/redis.h"
+#include "server/redis/connection.h"
 
 namespace cc::redis {
 

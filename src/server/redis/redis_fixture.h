@@ -17,7 +17,7 @@
 
 #include "base/system/file.h"
 #include "base/system/port_fixture.h"
-#include "server/redis/redis.h"
+#include "server/redis/connection.h"
 
 namespace cc::redis {
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "model/types.h"
-#include "server/redis/keys.h"
-#include "server/redis/redis.h"
+#include "server/redis/key_builder.h"
+#include "server/redis/connection.h"
 
 namespace cc::redis {
 

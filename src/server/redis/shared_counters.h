@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "server/redis/keys.h"
+#include "server/redis/key_builder.h"
 #include "server/redis/primary.h"
 
 namespace cc::redis {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "model/team.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/errors.h"
 
 namespace cc::service {

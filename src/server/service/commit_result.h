@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "contract/identity/dependent.h"
+#include "contract/identity/dependent_resource.h"
 #include "model/types.h"
 
 namespace cc::service {

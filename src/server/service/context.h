@@ -21,22 +21,22 @@
 #include "model/types.h"
 #include "server/identity/lockout.h"
 #include "server/identity/user_directory.h"
-#include "server/service/access/sessions.h"
-#include "server/service/answer_cache.h"
+#include "server/service/access/session_cache.h"
+#include "server/service/response_cache.h"
 #include "server/service/await_log.h"
-#include "server/service/cluster/instances.h"
+#include "server/service/instances/instance_registry.h"
 #include "server/service/cluster/probes.h"
-#include "server/service/cluster/raft_group.h"
-#include "server/service/cluster/settled.h"
-#include "server/service/configs/flat_config_cache.h"
-#include "server/service/current.h"
-#include "server/service/recently_touched.h"
-#include "server/service/response_work.h"
+#include "server/service/cluster/raft_cluster.h"
+#include "server/service/cluster/propagation.h"
+#include "server/service/reads/flat_config_cache.h"
+#include "server/service/freshness.h"
+#include "server/service/recent_commits.h"
+#include "server/service/response_queue.h"
 #include "server/service/selection_cache.h"
 #include "server/service/watch_memory.h"
-#include "server/service/workers.h"
+#include "server/service/worker_pools.h"
 #include "store/consensus/log.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 #include "store/state/command_version.h"
 #include "store/state/queries/queries.h"
 #include "store/state/schemas/schema_rows.h"
@@ -89,7 +89,7 @@ struct RequestContext {
   std::string forwarded_by{};        // the observer that has forwarded the request; empty: none
   std::optional<FreshnessProof> freshness{};       // without it, the call cannot make a change
   std::optional<PipelineRun> pipeline{};  // the contents come from files: configs/pipeline_check.h
-  // Where the request notes the secrets that it opens (secrets/open_secrets.h). Null for a job.
+  // Where the request notes the secrets that it opens (secrets/secret_access.h). Null for a job.
   std::any* secret_accesses = nullptr;
 
   // Whose quotas and shares the request uses.
@@ -143,12 +143,12 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   // This thread's copy of the state. The pointers are replaced when the state changes.
   view::View& view;
   identity::UserDirectoryPtr user_directory;
-  sealing::KeyringPtr keyring{};  // null: contents are not encrypted
+  encryption::KeyringPtr keyring{};  // null: contents are not encrypted
   std::shared_ptr<const state::SchemaSet> schemas = std::make_shared<const state::SchemaSet>();
   std::shared_ptr<const NameMappings> mappings = std::make_shared<const NameMappings>();
   std::string cluster_id{};
   std::string timeline{};        // state::Timeline::id
-  Revision purged_revision = 0;  // the view may lack the tombstones up to this revision: store/state/forgotten.h
+  Revision purged_revision = 0;  // the view may lack the tombstones up to this revision: store/state/purge_watermark.h
   std::uint32_t command_version = state::kLatestCommandVersion;  // of the commands that may be proposed
   PropagationQueue propagation{};
 

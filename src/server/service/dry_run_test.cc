@@ -3,12 +3,12 @@
 
 #include <gmock/gmock.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "server/service/configs/configs.h"
-#include "server/service/configs/environments.h"
-#include "server/service/configs/history.h"
-#include "server/service/configs/import.h"
-#include "server/service/configs/revisions.h"
+#include "server/service/scopes/scopes.h"
+#include "server/service/history/history.h"
+#include "server/service/transfer/import.h"
+#include "server/service/history/revisions.h"
 #include "server/service/configs/transaction.h"
 #include "server/service/gray/gray.h"
 #include "server/service/test_node.h"

@@ -11,18 +11,18 @@
 #include "model/noun.h"
 #include "server/service/await_log.h"
 #include "server/service/change_requests/emergency.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/pipeline_check.h"
 #include "server/service/errors.h"
 #include "server/service/gray/rollouts.h"
-#include "server/service/on_worker.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_access.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/errors.h"
 #include "store/state/command_version.h"
 #include "store/state/errors.h"
-#include "store/state/refusal.h"
+#include "store/state/outcome_error.h"
 
 namespace cc::service {
 namespace {

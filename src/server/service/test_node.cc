@@ -11,7 +11,7 @@
 #include "base/crypto/signature.h"
 #include "base/log.h"
 #include "server/identity/token.h"
-#include "server/service/access/load_user_directory.h"
+#include "server/service/access/user_directory_builder.h"
 #include "server/service/propose.h"
 
 namespace cc::service {

@@ -20,7 +20,7 @@
 #include "base/system/file.h"
 #include "server/identity/password_checker.h"
 #include "server/service/access/login_queue.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/context.h"
 #include "store/proto/command.pb.h"
 #include "store/state/state.h"

@@ -22,7 +22,7 @@
 
 #include "base/result.h"
 #include "contract/configs/releases.h"
-#include "server/service/cluster/instance_tracking.h"
+#include "server/service/instances/instance_tracking.h"
 #include "server/service/context.h"
 
 namespace cc::service {

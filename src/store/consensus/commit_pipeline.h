@@ -23,10 +23,10 @@
 
 #include "base/system/file.h"
 #include "store/consensus/log.h"
-#include "store/consensus/pace.h"
-#include "store/consensus/proposals.h"
+#include "store/consensus/latency_monitor.h"
+#include "store/consensus/proposal_queue.h"
 #include "store/consensus/snapshot/snapshot_store.h"
-#include "store/consensus/state_comparison.h"
+#include "store/consensus/state_hash_checker.h"
 
 namespace cc::consensus {
 

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <fstream>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "store/consensus/log_fixture.h"
 
 namespace cc::consensus {

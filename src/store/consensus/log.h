@@ -22,7 +22,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "model/node_id.h"
-#include "store/consensus/group_clock.h"
+#include "store/consensus/synchronized_clock.h"
 
 namespace cc::consensus {
 
@@ -60,7 +60,7 @@ class StateMachine {
   virtual Result<std::string> apply(Index index, std::string_view command) = 0;
 
   // A hash of the results of all applied commands, also of uncommitted ones. Snapshots contain it. The nodes compare
-  // it: state_comparison.h.
+  // it: state_hash_checker.h.
   virtual std::uint64_t running_hash() const { return 0; }
 
   // Whether the command is accepted when the disk is nearly full, because it frees space or must not wait. Any thread.
@@ -239,7 +239,7 @@ struct Status {
   // `oldest_pending_work` is older than two election timeouts, and than two seconds. Changes do not complete at this node now;
   // neither at any other if the leader is stalled.
   bool stalled = false;
-  // A majority of the voters writes or applies much faster (pace.h). A slow node does not lead if another can. If its
+  // A majority of the voters writes or applies much faster (latency_monitor.h). A slow node does not lead if another can. If its
   // site has a faster node, it counts as stale(), and no change waits for it.
   bool slow = false;
   // The leader has reported that this node is no longer a member: its data is not updated any more.
@@ -327,7 +327,7 @@ class Log {
 
   // The newest entry that StateMachine::deliver() was called for. Any thread; costs nothing.
   Index delivered_index() const noexcept;
-  // Each other node of this site has delivered the entries up to here, or is stale(): settling.h. The greatest Index if
+  // Each other node of this site has delivered the entries up to here, or is stale(): read_lease.h. The greatest Index if
   // there is no other. Any thread; costs nothing.
   Index propagated_index() const noexcept;
   // Any thread. Runs `callback` once, on any thread, when `index` is settled, or the log stops. That takes little more than

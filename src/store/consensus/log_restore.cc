@@ -3,9 +3,9 @@
 #include "store/consensus/errors.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/bootstrap.h"
-#include "store/consensus/membership/duplicate_restores.h"
-#include "store/consensus/snapshot/snapshot_files.h"
-#include "store/consensus/storage/log_folder.h"
+#include "store/consensus/membership/restore_registry.h"
+#include "store/consensus/snapshot/file_snapshot_store.h"
+#include "store/consensus/storage/log_directory.h"
 #include "store/consensus/storage/offline_storage.h"
 
 namespace cc::consensus {

@@ -10,7 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
-#include "store/consensus/storage/log_files.h"
+#include "store/consensus/storage/file_log_storage.h"
 
 namespace cc::consensus {
 

@@ -9,8 +9,8 @@
 #include <boost/asio/io_context.hpp>
 
 #include "store/consensus/replica.h"
-#include "store/consensus/snapshot/snapshot_files.h"
-#include "store/consensus/storage/log_folder.h"
+#include "store/consensus/snapshot/file_snapshot_store.h"
+#include "store/consensus/storage/log_directory.h"
 
 namespace cc::consensus {
 

@@ -14,8 +14,8 @@
 #include "store/consensus/engine/cc_raft.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/peer_trust.h"
-#include "store/consensus/settling.h"
-#include "store/consensus/state_comparison.h"
+#include "store/consensus/read_lease.h"
+#include "store/consensus/state_hash_checker.h"
 
 namespace cc::consensus {
 
@@ -34,7 +34,7 @@ struct LeaderReply {
   Index index = 0;              // the requesting node answers its client after delivering this entry
 };
 
-// peer_calls.h
+// peer_rpc.h
 struct QueryRequest {
   std::uint64_t id = 0;  // chosen by the sender
   Log::Timeout timeout{};

@@ -9,7 +9,7 @@
 // Everything here runs on the log thread, except Snapshot::persist_ready. Clock, disk and network come from outside, so the
 // simulation runs this class, too. After any failure the owner closes this object and creates a new one.
 //
-// Besides raft_node.cc: add_and_remove_members.cc (changes of the members and of the leader), raft_node_snapshots.cc
+// Besides raft_node.cc: membership_changes.cc (changes of the members and of the leader), raft_node_snapshots.cc
 // (taking and receiving snapshots), raft_node_lost_state.cc (a node that has its log, but not its state).
 #pragma once
 
@@ -28,11 +28,11 @@
 #include "store/consensus/engine/cc_raft.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/member_list.h"
-#include "store/consensus/pace.h"
-#include "store/consensus/proposals.h"
+#include "store/consensus/latency_monitor.h"
+#include "store/consensus/proposal_queue.h"
 #include "store/consensus/snapshot/snapshot_receiver.h"
 #include "store/consensus/snapshot/snapshot_store.h"
-#include "store/consensus/snapshot/snapshot_taker.h"
+#include "store/consensus/snapshot/snapshotter.h"
 #include "store/consensus/storage/log_storage.h"
 
 namespace cc::consensus {

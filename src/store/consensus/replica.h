@@ -17,18 +17,18 @@
 #include <utility>
 #include <vector>
 
-#include "store/consensus/catch_up.h"
+#include "store/consensus/catch_up_tracker.h"
 #include "store/consensus/commit_pipeline.h"
-#include "store/consensus/leader_requests.h"
-#include "store/consensus/leaderless.h"
+#include "store/consensus/request_router.h"
+#include "store/consensus/leaderless_timer.h"
 #include "store/consensus/log.h"
 #include "store/consensus/membership/peer_discovery.h"
 #include "store/consensus/messages.h"
-#include "store/consensus/pace.h"
-#include "store/consensus/peer_calls.h"
-#include "store/consensus/proposals.h"
+#include "store/consensus/latency_monitor.h"
+#include "store/consensus/peer_rpc.h"
+#include "store/consensus/proposal_queue.h"
 #include "store/consensus/raft_node.h"
-#include "store/consensus/settling.h"
+#include "store/consensus/read_lease.h"
 #include "store/consensus/transport/network.h"
 
 namespace cc::consensus {

@@ -7,8 +7,8 @@
 
 #include <fmt/format.h>
 
-#include "base/test_errors.h"
-#include "store/consensus/group_fixture.h"
+#include "base/error_matchers.h"
+#include "store/consensus/cluster_fixture.h"
 #include "store/consensus/log_fixture.h"
 
 namespace cc::consensus {

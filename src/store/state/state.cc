@@ -13,12 +13,12 @@
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
 #include "store/state/apply/apply_cursor.h"
-#include "store/state/apply/mapping_rows.h"
-#include "store/state/mix.h"
-#include "store/state/refusal.h"
-#include "store/state/sqlite/checkpoints.h"
+#include "store/state/tables/mapping_rows.h"
+#include "store/state/hash_mix.h"
+#include "store/state/outcome_error.h"
+#include "store/state/sqlite/checkpointer.h"
 #include "store/state/sqlite/checksum.h"
-#include "store/state/sqlite/damage_watch.h"
+#include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/identity_changes.h"
 #include "store/state/sqlite/migrations.h"
@@ -26,7 +26,7 @@
 #include "store/state/sqlite/reader_pool.h"
 #include "store/state/sqlite/replace_file.h"
 #include "store/state/sqlite/snapshot.h"
-#include "store/state/sqlite/startup_load.h"
+#include "store/state/tables/identity_rows.h"
 
 namespace cc::state {
 

@@ -20,15 +20,15 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "base/system/file.h"
-#include "model/event.h"
+#include "model/config_event.h"
 #include "model/name_mappings.h"
 #include "model/roles.h"
 #include "model/team.h"
-#include "model/touched.h"
+#include "model/changed_resources.h"
 #include "model/types.h"
 #include "store/state/command_version.h"
-#include "store/state/forgotten.h"
-#include "store/state/queries/login_address.h"
+#include "store/state/purge_watermark.h"
+#include "store/state/queries/login_record.h"
 #include "store/state/schemas/schema_rows.h"
 #include "store/state/sqlite/release_reader.h"
 
@@ -103,13 +103,13 @@ struct Options {
 
   // The limits below affect the state, so they must be equal on all nodes.
 
-  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_keys.h) …
+  // Outcomes of requests are kept for this time, by a clock that does not jump (store/state/apply/idempotency_store.h) …
   std::chrono::milliseconds idempotency_ttl = std::chrono::hours(24);
   // … and up to this number, but each at least for this time.
   std::size_t max_idempotency_keys = 100'000;
   std::chrono::milliseconds min_idempotency_ttl{60'000};
   std::uint64_t max_releases_per_config = 100'000;  // for each config; older releases are deleted
-  // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_shares.h.
+  // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_quotas.h.
   std::uint64_t max_audit_changes = 1'000'000;
   std::uint64_t max_audit_attempts = 100'000;
   std::uint64_t max_revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
@@ -136,7 +136,7 @@ class State {
   // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
   // same applied index. After one different result, it stays different.
   std::uint64_t running_hash() const;
-  // The id of the timeline (sqlite/timeline.h); nothing between roll_back() and the next apply().
+  // The id of the timeline (restore/timeline.h); nothing between roll_back() and the next apply().
   std::optional<std::string> timeline() const;
 
   // The changes since the last call. After a crash the log is applied again, with the same changes.

@@ -12,7 +12,7 @@
 #include "base/system/file.h"
 #include "store/proto/command.pb.h"
 #include "store/state/queries/queries.h"
-#include "store/state/refusal.h"
+#include "store/state/outcome_error.h"
 #include "store/state/state.h"
 
 namespace cc::state {

@@ -13,8 +13,8 @@
 #include "base/check.h"
 #include "base/lru_cache.h"
 #include "base/system/resources.h"
-#include "store/view/interest_search.h"
-#include "store/view/release_parts.h"
+#include "store/view/watch_key_search.h"
+#include "store/view/shard_loader.h"
 
 namespace cc::view {
 

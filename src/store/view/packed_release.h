@@ -14,7 +14,7 @@
 
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 
-#include "model/event.h"
+#include "model/config_event.h"
 #include "model/gray.h"
 #include "model/types.h"
 #include "store/view/shared_content.h"

@@ -9,9 +9,9 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/terminal.h"
-#include "contract/places/applications.h"
+#include "contract/scopes/applications.h"
 
 namespace cc::bench {
 namespace {
@@ -44,7 +44,7 @@ BenchConfigs::~BenchConfigs() {
     progress.advance();
   };
   for (const ConfigAddress& address : created_)
-    remove(client::make_request(contract::kDeleteConfig, {address}));
+    remove(api_client::make_request(contract::kDeleteConfig, {address}));
   for (const http::ClientRequest& request : removals_)
     remove(request);
   if (failures > 0) {
@@ -59,10 +59,10 @@ void BenchConfigs::find_missing_parents() {
   const auto clusters = session_.list_all(contract::kListClusters, {config_options_.environment, config_options_.application});
   if (clusters && std::ranges::find(*clusters, kCluster, &Cluster::name) == clusters->end()) {
     removals_.push_back(
-        client::make_request(contract::kDeleteCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
+        api_client::make_request(contract::kDeleteCluster, {config_options_.environment, config_options_.application, std::string(kCluster)}));
   }
   if (application && !*application)
-    removals_.push_back(client::make_request(contract::kDeleteApplication, {config_options_.application}));
+    removals_.push_back(api_client::make_request(contract::kDeleteApplication, {config_options_.application}));
 }
 
 ConfigAddress BenchConfigs::reserve_address(const std::string& name) {

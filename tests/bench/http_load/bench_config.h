@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "model/types.h"
 
 namespace cc::bench {

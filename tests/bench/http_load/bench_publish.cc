@@ -30,7 +30,7 @@ Result<> bench_publish(cli::Session& session, const BenchPublishOptions& options
   publishers.reserve(options.load.connections);
   for (std::size_t i = 0; i < options.load.connections; ++i)
     publishers.push_back(
-        {client::make_request(contract::kPublishConfig, {configs.reserve_address(fmt::format("publish-{}", i))}).target});
+        {api_client::make_request(contract::kPublishConfig, {configs.reserve_address(fmt::format("publish-{}", i))}).target});
   // Publishes once before the benchmark, so that an error is reported once and not for each request.
   TRYV(configs.publish(configs.reserve_address("publish-first"), "bench publish"));
 

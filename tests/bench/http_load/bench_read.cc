@@ -40,9 +40,9 @@ Result<> bench_read(cli::Session& session, const BenchReadOptions& options) {
     TRYV(configs.publish(address, "bench read"));
   } else {
     TRY(address, cli::parse_config_address(options.address));
-    TRYV(session.call(client::make_request(contract::kReadConfig, {address})));
+    TRYV(session.call(api_client::make_request(contract::kReadConfig, {address})));
   }
-  const std::string target = client::make_request(contract::kReadConfig, {address}).target;
+  const std::string target = api_client::make_request(contract::kReadConfig, {address}).target;
   return run_read_load(session, options, endpoint, format_request_head("GET", target, endpoint, token));
 }
 

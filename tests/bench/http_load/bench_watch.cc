@@ -6,9 +6,9 @@
 
 #include "base/text/text.h"
 #include "cli/address.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
 #include "http_load/bench_config.h"
 #include "http_load/commands.h"
@@ -38,7 +38,7 @@ std::string poll_target(std::string_view protocol, const ConfigAddress& address,
                        percent_encode(address.environment), percent_encode(address.application), percent_encode(address.cluster),
                        percent_encode(boost::json::serialize(followed)));
   }
-  return client::make_request(contract::kReadConfig, {.address = address, .after_revision = revision, .wait_timeout = std::string(kMaxWait)})
+  return api_client::make_request(contract::kReadConfig, {.address = address, .after_revision = revision, .wait_timeout = std::string(kMaxWait)})
       .target;
 }
 

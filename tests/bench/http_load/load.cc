@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
 
 namespace cc::bench {

@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "cli/session.h"
-#include "http_load/latencies.h"
+#include "http_load/load_stats.h"
 #include "http_load/load_connections.h"
 
 namespace cc::bench {

@@ -14,9 +14,9 @@
 #include <fmt/format.h>
 #include <netdb.h>
 
-#include "cli/administration/credentials.h"
+#include "cli/credential_store.h"
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
 
 namespace cc::bench {

@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
 #include "http_load/commands.h"
 

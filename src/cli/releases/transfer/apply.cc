@@ -8,7 +8,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -19,20 +19,20 @@
 #include "cli/configs/warnings_output.h"
 #include "cli/releases/open_change_request.h"
 #include "cli/releases/rollout_wait.h"
-#include "cli/releases/transfer/config_folder.h"
-#include "cli/releases/transfer/folder_manifest.h"
-#include "cli/releases/transfer/folder_revisions.h"
+#include "cli/releases/transfer/config_tree.h"
+#include "cli/releases/transfer/directory_manifest.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/releases/transfer/import_drafts.h"
-#include "cli/releases/transfer/import_grays.h"
+#include "cli/releases/transfer/gray_importer.h"
 #include "cli/releases/transfer/import_options.h"
 #include "cli/releases/transfer/import_request.h"
 #include "cli/releases/transfer/import_source.h"
 #include "cli/releases/transfer/import_target.h"
-#include "cli/releases/transfer/move/move.h"
+#include "cli/releases/transfer/migration/migration.h"
 #include "cli/releases/transfer/verify_import.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -3,19 +3,19 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/address.h"
 #include "cli/commands.h"
 #include "cli/configs/release_output.h"
-#include "cli/releases/transfer/config_folder.h"
-#include "cli/releases/transfer/folder_revisions.h"
+#include "cli/releases/transfer/config_tree.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "contract/configs/transfer.h"
-#include "contract/places/applications.h"
+#include "cli/i18n.h"
+#include "contract/configs/import_export.h"
+#include "contract/scopes/applications.h"
 
 namespace cc::cli {
 namespace {
@@ -29,8 +29,8 @@ struct ExportOptions {
 
 Result<ConfigTree> fetch_export(Session& session, const std::string& environment, const std::string& application) {
   http::ClientRequest request = application.empty()
-                                    ? client::make_request(contract::kExportEnvironment, {environment})
-                                    : client::make_request(contract::kExportApplication, {environment, application});
+                                    ? api_client::make_request(contract::kExportEnvironment, {environment})
+                                    : api_client::make_request(contract::kExportApplication, {environment, application});
   request.long_poll_timeout = std::chrono::minutes(5);
   const WaitIndicator waiting(tr("exporting {}", environment + (application.empty() ? "" : "/" + application)));
   auto response = session.call(std::move(request));

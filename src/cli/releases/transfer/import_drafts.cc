@@ -8,15 +8,15 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "base/text/table.h"
 #include "cli/address.h"
 #include "cli/configs/conflict_checks.h"
 #include "cli/configs/release_output.h"
-#include "cli/releases/older_drafts.h"
-#include "cli/releases/transfer/folder_revisions.h"
+#include "cli/releases/stale_drafts.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/releases.h"
 #include "documents/formats/env.h"
 #include "model/errors.h"

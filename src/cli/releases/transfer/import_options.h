@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/releases/change_request_option.h"
-#include "cli/releases/transfer/config_folder.h"
+#include "cli/releases/transfer/config_tree.h"
 #include "cli/releases/transfer/import_source.h"
 
 namespace cc::cli {

@@ -9,14 +9,14 @@
 #include <boost/json.hpp>
 
 #include "base/error_json.h"
-#include "base/system/zip.h"
+#include "base/zip.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/releases/rollout_wait.h"
-#include "cli/releases/transfer/folder_manifest.h"
-#include "cli/releases/transfer/folder_revisions.h"
+#include "cli/releases/transfer/directory_manifest.h"
+#include "cli/releases/transfer/base_revisions.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {
@@ -70,13 +70,13 @@ Result<ImportResult> send_zip(Session& session, const ImportOptions& options, co
                         .source = options.migration_source,
                         .skip_conflicts = options.is_migration};
   http::ClientRequest request =
-      application.empty() ? client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
-                          : client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
+      application.empty() ? api_client::make_request(contract::kImportEnvironment, {std::move(body), session.dry_run})
+                          : api_client::make_request(contract::kImportApplication, {std::move(body), session.dry_run});
   request.headers.emplace_back("Content-Type", "application/zip");
   request.long_poll_timeout = std::chrono::minutes(5);
   auto response = session.call(std::move(request));
   if (!response) return fail(append_file_errors(std::move(response).error()));
-  return client::parse_response(contract::kImportEnvironment, *response);
+  return api_client::parse_response(contract::kImportEnvironment, *response);
 }
 
 // The same, and waits for its rollout: a later part is not sent if an earlier one was stopped.

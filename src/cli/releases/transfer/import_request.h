@@ -6,11 +6,11 @@
 #include "base/result.h"
 #include "cli/releases/transfer/import_options.h"
 #include "cli/session.h"
-#include "contract/configs/transfer.h"
+#include "contract/configs/import_export.h"
 
 namespace cc::cli {
 
-using ImportResult = client::ParsedResponse<contract::ImportResponse>;
+using ImportResult = api_client::ParsedResponse<contract::ImportResponse>;
 
 // Not if the server is only busy: then the same request can be sent again.
 bool is_too_large_error(const Error& error);

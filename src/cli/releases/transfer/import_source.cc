@@ -10,11 +10,11 @@
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "base/text/text.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "client/importers/source.h"
+#include "cli/i18n.h"
+#include "importers/source.h"
 #include "model/migration.h"
 
 namespace cc::cli {

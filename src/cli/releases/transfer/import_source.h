@@ -8,8 +8,8 @@
 
 #include "base/result.h"
 #include "cli/administration/password_option.h"
-#include "cli/releases/transfer/config_folder.h"
-#include "client/importers/source.h"
+#include "cli/releases/transfer/config_tree.h"
+#include "importers/source.h"
 
 namespace CLI {
 class App;

@@ -2,7 +2,7 @@
 
 #include <vector>
 
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/configs/mappings.h"
 
 namespace cc::cli {
@@ -11,8 +11,8 @@ namespace {
 Result<NameMappings> fetch_mappings(Session& session) {
   // Another node may have just acknowledged a mapping.
   TRY(const http::ClientResponse response,
-      session.call(client::with_consistency(client::make_request(contract::kListMappings, {}), {"strong", ""})));
-  TRY(const auto list, client::parse_response(contract::kListMappings, response));
+      session.call(api_client::with_consistency(api_client::make_request(contract::kListMappings, {}), {"strong", ""})));
+  TRY(const auto list, api_client::parse_response(contract::kListMappings, response));
   std::vector<Mapping> mappings;
   for (const contract::MappingInfo& mapping : list.items) {
     if (const auto kind = parse_mapping_kind(mapping.kind))

@@ -11,7 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/text/table.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

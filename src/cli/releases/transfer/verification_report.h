@@ -8,7 +8,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include "client/importers/verification/finding.h"
+#include "importers/verification/finding.h"
 
 namespace cc::cli {
 

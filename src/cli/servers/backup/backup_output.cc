@@ -9,7 +9,7 @@
 #include "base/text/text.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "model/audit_action.h"
 
 namespace cc::cli {

@@ -10,7 +10,7 @@
 #include "cli/terminal.h"
 #include "server/backup/backup.h"
 #include "server/backup/backup_catalog.h"
-#include "server/backup/changes_since_json.h"
+#include "server/backup/changes_since_backup_json.h"
 
 namespace cc::cli {
 

@@ -9,10 +9,10 @@
 #include "cli/servers/backup/backup_output.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "server/backup/backup.h"
-#include "server/node/backup/postgres_history_backup.h"
-#include "server/node/backup/scheduled_backups.h"
+#include "server/node/backup/archive_backup.h"
+#include "server/node/backup/backup_scheduler.h"
 
 namespace cc::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/servers/cluster/projection_output.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/cluster/projections.h"
 
 namespace cc::cli {

@@ -11,7 +11,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "cli/servers/cluster/errors.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "net/http/client/url.h"
 #include "server/identity/token.h"
 

@@ -5,8 +5,8 @@
 #include "cli/commands.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "server/node/lost_majority.h"
+#include "cli/i18n.h"
+#include "server/node/quorum_recovery.h"
 
 namespace cc::cli {
 namespace {

@@ -14,7 +14,7 @@
 #include "cli/servers/cluster/cluster_client.h"
 #include "cli/servers/cluster/member_plan.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "contract/cluster/nodes.h"
 
 namespace cc::cli {
@@ -32,7 +32,7 @@ struct ClusterStatusOptions {
   bool checksum = false;
 };
 
-using ClusterStatus = client::ParsedResponse<contract::NodeStatus>;
+using ClusterStatus = api_client::ParsedResponse<contract::NodeStatus>;
 
 std::string format_yes_no(std::optional<bool> flag) {
   return !flag ? tr("unknown") : *flag ? tr("yes") : tr("no");
@@ -141,17 +141,17 @@ Result<> report_cluster_health(Session& session, const ClusterStatusOptions& opt
   const auto read = [&](const http::ClientRequest& request) -> Result<ClusterStatus> {
     // The session tries all servers with one login, even without --wait.
     TRY(const auto response, options.client.use_cluster_secret ? cluster.send(request) : session.call(request));
-    return client::parse_response(contract::kReadCluster, response);
+    return api_client::parse_response(contract::kReadCluster, response);
   };
   std::optional<ClusterStatus> status;
   const auto check = [&]() -> Result<> {
-    const http::ClientRequest request = client::make_request(contract::kReadCluster, {});
+    const http::ClientRequest request = api_client::make_request(contract::kReadCluster, {});
     // The node's own view comes first: a stalled node cannot answer a strong read, whose error does not name the cause.
     status.reset();
     TRY(status, read(request));
     TRYV(check_major_version(status->version));
     TRYV(check_members(voters_to_check(status->cluster, listed), is_degraded));
-    TRY(status, read(client::with_consistency(request, {.consistency = "strong"})));
+    TRY(status, read(api_client::with_consistency(request, {.consistency = "strong"})));
     if (!status->missing_nodes.empty()) return fail(Code::unavailable, tr("the leader is not responding"));
     if (!status->cluster.error.empty()) return fail(Code::unavailable, status->cluster.error);
     return check_members(voters_to_check(status->cluster, listed),
@@ -179,9 +179,9 @@ struct ChecksumResult {
 
 Result<ChecksumResult> fetch_checksum(Session& session, const std::string& server) {
   TRY(const http::ClientResponse response,
-      session.send_to(server, client::make_request(contract::kReadCluster, {.include_checksum = true})));
+      session.send_to(server, api_client::make_request(contract::kReadCluster, {.include_checksum = true})));
   if (response.status >= 400) return fail(session.to_error(response).with_context(server));
-  TRY(const auto node, client::parse_response(contract::kReadCluster, response));
+  TRY(const auto node, api_client::parse_response(contract::kReadCluster, response));
   if (!node.checksum) return fail(Code::internal, "the response has no checksum");
   return ChecksumResult{.server = server, .cluster_id = node.cluster_id, .node = node.cluster.node_id, .checksum = *node.checksum};
 }

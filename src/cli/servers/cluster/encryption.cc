@@ -9,7 +9,7 @@
 
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

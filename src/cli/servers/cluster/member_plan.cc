@@ -9,7 +9,7 @@
 #include "base/system/host_port.h"
 #include "base/text/text.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "server/node/settings/peers.h"
 
 namespace cc::cli {

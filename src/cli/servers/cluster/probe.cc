@@ -14,7 +14,7 @@
 #include "cli/servers/cluster/probe_client.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -15,13 +15,13 @@
 #include "base/crypto/crypto.h"
 #include "base/text/table.h"
 #include "cli/commands.h"
-#include "cli/servers/demo/actors.h"
+#include "cli/servers/demo/simulated_clients.h"
 #include "cli/servers/demo/example.h"
 #include "cli/servers/demo/temporary_node.h"
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {

@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "client/call.h"
-#include "contract/identity/keys.h"
+#include "api_client/call.h"
+#include "contract/identity/access_keys.h"
 #include "contract/identity/login.h"
 #include "contract/identity/users.h"
 #include "embedded/petclinic.h"
@@ -89,7 +89,7 @@ Result<> log_in_as(Logins& logins, const std::string& url, const std::string& us
   http::ClientOptions options;
   options.url = url;
   TRY(http::Client anonymous, http::Client::create(options));
-  TRY(const auto login, client::call(anonymous, contract::kLogIn, {user, password}));
+  TRY(const auto login, api_client::call(anonymous, contract::kLogIn, {user, password}));
   options.bearer_token = login.token;
   TRY(http::Client connection, http::Client::create(options));
   logins.emplace(user, UserLogin{login.token, std::move(connection)});
@@ -98,10 +98,10 @@ Result<> log_in_as(Logins& logins, const std::string& url, const std::string& us
 
 Result<> add_example_user(http::Client& admin, const boost::json::value& user, const std::string& password) {
   const std::string name = get_string(user, "name");
-  TRYV(client::call(admin, contract::kPutUser,
+  TRYV(api_client::call(admin, contract::kPutUser,
                     {.name = name, .display_name = get_string(user, "display_name"), .password = password}));
   for (const Role role : {Role::publisher, Role::secrets})
-    TRYV(client::call(admin, contract::kGrantRole, {.user = {name}, .grant = {.role = role, .scope = {}}}));
+    TRYV(api_client::call(admin, contract::kGrantRole, {.user = {name}, .grant = {.role = role, .scope = {}}}));
   return {};
 }
 
@@ -144,7 +144,7 @@ Result<LoadedExample> load_example(const std::string& url, const std::string& pa
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = get_string(group, "application"), environment = get_string(group, "environment");
     TRY(const auto key,
-        client::call(admin, contract::kCreateAccessKey,
+        api_client::call(admin, contract::kCreateAccessKey,
                      {.application = application, .environment = environment, .description = "Instances of the demo"}));
     for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number) {
       loaded.instances.push_back(

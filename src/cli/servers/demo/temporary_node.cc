@@ -12,9 +12,9 @@
 
 #include <fmt/format.h>
 
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "net/http/errors.h"
-#include "server/node/run.h"
+#include "server/node/run_server.h"
 
 namespace cc::cli::demo {
 namespace {

@@ -10,7 +10,7 @@
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

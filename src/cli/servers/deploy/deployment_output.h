@@ -3,7 +3,7 @@
 
 #include <boost/json/object.hpp>
 
-#include "operations/deploy/steps/deployment_record.h"
+#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/executor.h"
 
 namespace cc::cli {

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "cli/language.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/steps/deployment_lock.h"
 #include "operations/deploy/steps/maintenance.h"
 #include "operations/deploy/topology/topology_templates.h"

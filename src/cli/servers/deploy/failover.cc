@@ -7,7 +7,7 @@
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/files/database.h"
 #include "operations/deploy/topology/topology_edit.h"
 

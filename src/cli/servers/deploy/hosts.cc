@@ -9,9 +9,9 @@
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/files/node_service.h"
-#include "operations/deploy/steps/removal.h"
+#include "operations/deploy/steps/uninstall.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
 

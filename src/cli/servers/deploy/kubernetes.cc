@@ -10,8 +10,8 @@
 
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "client/agent/kubernetes/random_secret.h"
+#include "cli/i18n.h"
+#include "agent/kubernetes/random_secret.h"
 
 namespace cc::cli {
 namespace {

@@ -7,14 +7,14 @@
 #include "base/system/portable.h"
 #include "base/text/text.h"
 #include "cli/commands.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "operations/deploy/hosts/monitoring_check.h"
+#include "operations/deploy/checks/monitoring_check.h"
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "base/crypto/crypto.h"
 #include "cli/servers/deploy/topology_file.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/files/monitoring_tls.h"
 
 namespace cc::cli {

@@ -7,7 +7,7 @@
 #include "cli/servers/deploy/monitoring_client.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

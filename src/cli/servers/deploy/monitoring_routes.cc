@@ -8,10 +8,10 @@
 #include "cli/commands.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/files/monitoring.h"
-#include "operations/deploy/hosts/alert_delivery.h"
-#include "operations/deploy/hosts/monitoring_check.h"
+#include "operations/deploy/checks/alert_delivery.h"
+#include "operations/deploy/checks/monitoring_check.h"
 
 namespace cc::cli {
 namespace {

@@ -11,8 +11,8 @@
 #include "cli/servers/deploy/monitoring_client.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/session.h"
-#include "cli/translated.h"
-#include "operations/deploy/hosts/alert_delivery.h"
+#include "cli/i18n.h"
+#include "operations/deploy/checks/alert_delivery.h"
 
 namespace cc::cli {
 namespace {

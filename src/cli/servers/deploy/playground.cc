@@ -11,14 +11,14 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/servers/deploy/playground_site.h"
 #include "cli/servers/deploy/status_screen.h"
 #include "cli/session.h"
-#include "cli/signals.h"
+#include "cli/deferred_signals.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "operations/playground/folder.h"
+#include "cli/i18n.h"
+#include "operations/playground/workspace.h"
 #include "operations/playground/supervisor.h"
 
 namespace cc::cli {

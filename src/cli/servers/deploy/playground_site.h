@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "operations/playground/component_group.h"
-#include "operations/playground/folder.h"
+#include "operations/playground/workspace.h"
 
 namespace cc::cli {
 

@@ -1,10 +1,10 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/commands.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/topology/topology_edit.h"
 
 namespace cc::cli {

@@ -5,7 +5,7 @@
 
 #include "base/text/text.h"
 #include "cli/table_output.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/files/secret_rotation.h"
 #include "operations/deploy/topology/sites.h"
 #include "server/node/settings/settings.h"

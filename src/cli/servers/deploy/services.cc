@@ -5,13 +5,13 @@
 
 #include "base/text/text.h"
 #include "cli/commands.h"
-#include "cli/option_checks.h"
+#include "cli/option_validators.h"
 #include "cli/servers/deploy/installation.h"
 #include "cli/servers/deploy/topology_file.h"
 #include "cli/suggestion.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "operations/deploy/hosts/verify.h"
+#include "cli/i18n.h"
+#include "operations/deploy/checks/verify.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::cli {

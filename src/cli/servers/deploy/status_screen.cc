@@ -12,7 +12,7 @@
 #include "base/text/text.h"
 #include "cli/table_output.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "base/text/text.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "operations/deploy/topology/sites.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/settings.h"

@@ -17,7 +17,7 @@
 #include "base/text/table.h"
 #include "base/text/text.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "net/http/client/url.h"
 #include "net/http/errors.h"
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "cli/servers/doctor/fixes.h"
+#include "cli/servers/doctor/proxy_settings.h"
 #include "net/http/client/client.h"
 
 namespace cc::cli::doctor {

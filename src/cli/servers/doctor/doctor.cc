@@ -14,7 +14,7 @@
 #include "cli/commands.h"
 #include "cli/servers/doctor/checks.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

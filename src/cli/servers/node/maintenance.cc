@@ -7,7 +7,7 @@
 #include "cli/commands.h"
 #include "cli/servers/node/node_settings.h"
 #include "cli/session.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 
 namespace cc::cli {
 namespace {

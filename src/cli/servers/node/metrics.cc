@@ -4,7 +4,7 @@
 #include "base/text/text.h"
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "net/monitor/catalog.h"
+#include "monitoring/metric_catalog.h"
 
 namespace cc::cli {
 namespace {
@@ -19,7 +19,7 @@ boost::json::array split_to_json_array(std::string_view list) {
 
 Result<> print_metrics_reference(Session& session) {
   boost::json::array metrics, labels;
-  for (const monitor::MetricInfo& metric : monitor::metric_catalog()) {
+  for (const monitoring::MetricInfo& metric : monitoring::metric_catalog()) {
     metrics.push_back({{"name", metric.name},
                        {"type", to_string(metric.type)},
                        {"unit", metric.unit},
@@ -27,10 +27,10 @@ Result<> print_metrics_reference(Session& session) {
                        {"exported", to_string(metric.export_condition)},
                        {"help", metric.help}});
   }
-  for (const monitor::LabelInfo& label : monitor::label_catalog())
+  for (const monitoring::LabelInfo& label : monitoring::label_catalog())
     labels.push_back({{"name", label.name}, {"values", label.values}, {"most", label.max_cardinality}});
   return session.print({{"metrics", std::move(metrics)}, {"labels", std::move(labels)}},
-                       [] { return monitor::render_metrics_reference(); });
+                       [] { return monitoring::render_metrics_reference(); });
 }
 
 }  // namespace

@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/session.h"
-#include "server/node/data_folder.h"
+#include "server/node/data_directory.h"
 #include "server/node/settings/vault.h"
 
 namespace cc::cli {

@@ -7,7 +7,7 @@
 
 #include "cli/commands.h"
 #include "cli/session.h"
-#include "server/node/run.h"
+#include "server/node/run_server.h"
 
 namespace cc::cli {
 namespace {

@@ -12,8 +12,8 @@
 #include "cli/commands.h"
 #include "cli/session.h"
 #include "cli/terminal.h"
-#include "cli/translated.h"
-#include "server/node/server_access.h"
+#include "cli/i18n.h"
+#include "server/node/backend_check.h"
 #include "server/node/settings/certificate_warnings.h"
 #include "server/node/settings/security_warnings.h"
 

@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "cli/language.h"
-#include "cli/translated.h"
+#include "cli/i18n.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::cli {

@@ -3,7 +3,7 @@
 #include <openssl/ssl.h>
 
 #include "base/crypto/test_certificate.h"
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "net/http/server_test_base.h"
 
 namespace cc::http {

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "base/system/file.h"
-#include "base/test_source.h"
+#include "base/test_source_path.h"
 #include "operations/deploy/container/container_services.h"
-#include "operations/deploy/test_installation.h"
+#include "operations/deploy/test_util.h"
 
 namespace cc::deploy {
 namespace {

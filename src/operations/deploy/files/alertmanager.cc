@@ -4,11 +4,11 @@
 #include <yaml-cpp/yaml.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
-#include "operations/deploy/hosts/alert_delivery.h"
+#include "operations/deploy/checks/alert_delivery.h"
 
 namespace cc::deploy {
 namespace {

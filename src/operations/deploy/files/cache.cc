@@ -6,7 +6,7 @@
 
 #include "base/text/text.h"
 #include "operations/deploy/files/listen_address.h"
-#include "operations/deploy/files/server_settings.h"
+#include "operations/deploy/files/datastore_settings.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"

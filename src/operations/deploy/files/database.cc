@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/rendered_files.h"
-#include "operations/deploy/files/server_settings.h"
+#include "operations/deploy/files/datastore_settings.h"
 #include "operations/deploy/files/tls_files.h"
 #include "operations/deploy/steps/shell_script.h"
 

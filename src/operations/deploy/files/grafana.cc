@@ -2,8 +2,8 @@
 
 #include "base/text/text.h"
 #include "embedded/dashboards.h"
-#include "net/monitor/dashboard.h"
-#include "operations/deploy/files/file_text.h"
+#include "monitoring/dashboard.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/monitoring.h"
 #include "operations/deploy/files/monitoring_tls.h"
@@ -128,14 +128,14 @@ std::vector<TextFile> render_dashboards(const MonitoringSpec& monitoring) {
   files.reserve(embedded::dashboards.size() + monitoring.dashboards.size());
   for (const auto& [name, text] : embedded::dashboards) {
     const std::string_view stem = name.substr(0, name.rfind('.'));
-    const auto dashboard = monitor::parse_dashboard(text, name);
+    const auto dashboard = monitoring::parse_dashboard(text, name);
     if (!dashboard) continue;
     files.push_back({.name = fmt::format("{}.json", stem),
-                   .content = monitor::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});
+                   .content = monitoring::render_dashboard(*dashboard, fmt::format("config-center-{}", stem))});
   }
-  for (const monitor::Dashboard& custom : monitoring.dashboards) {
+  for (const monitoring::Dashboard& custom : monitoring.dashboards) {
     const std::string stem = "own-" + slugify(custom.name).substr(0, 30);
-    files.push_back({.name = stem + ".json", .content = monitor::render_dashboard(custom, stem)});
+    files.push_back({.name = stem + ".json", .content = monitoring::render_dashboard(custom, stem)});
   }
   return files;
 }

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 
 namespace cc::deploy {
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/haproxy_config.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/rendered_files.h"

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "operations/deploy/test_installation.h"
+#include "operations/deploy/test_util.h"
 
 namespace cc::deploy {
 namespace {

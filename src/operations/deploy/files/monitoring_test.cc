@@ -6,8 +6,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_source.h"
-#include "operations/deploy/test_installation.h"
+#include "base/test_source_path.h"
+#include "operations/deploy/test_util.h"
 
 namespace cc::deploy {
 namespace {
@@ -80,7 +80,7 @@ TEST(MonitoringFiles, MatchTheGoldenFilesWithAdditionsOfTheTopology) {
                         .repeat_interval = "1h",
                         .routes = {{.receiver = "chat", .group_by = {"host"}, .matchers = {"host=\"app1\""}}}}};
   monitoring.dashboards = {
-      monitor::parse_dashboard("name: The shop\npanels: [{title: Requests, type: graph, query: up}]", "shop.yml")
+      monitoring::parse_dashboard("name: The shop\npanels: [{title: Requests, type: graph, query: up}]", "shop.yml")
           .value()};
   expect_golden_monitoring(topology, "monitor2");
 }

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/system/host_port.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/password_hash.h"
 #include "operations/deploy/files/tls_files.h"
 

@@ -13,7 +13,7 @@
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"

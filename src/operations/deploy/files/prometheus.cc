@@ -7,10 +7,10 @@
 #include "base/system/host_port.h"
 #include "base/text/text.h"
 #include "embedded/monitoring_rules.h"
-#include "net/monitor/runbooks.h"
+#include "monitoring/runbooks.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
-#include "operations/deploy/files/file_text.h"
+#include "operations/deploy/files/render_util.h"
 #include "operations/deploy/files/listen_address.h"
 #include "operations/deploy/files/load_balancer.h"
 #include "operations/deploy/files/monitoring.h"
@@ -275,7 +275,7 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
     files.push_back({.path = custom_targets_path(target), .content = render_custom_targets(target)});
   for (const ScrapeJob& job : list_scrape_jobs(topology))
     files.push_back({.path = targets_path(job), .content = render_targets(topology, job)});
-  files.push_back({.path = std::string(kRunbooksPath), .content = monitor::render_runbooks_page()});
+  files.push_back({.path = std::string(kRunbooksPath), .content = monitoring::render_runbooks_page()});
   files.push_back({.path = fmt::format("{}README", kPrometheusCustomDir), .content = render_custom_readme(), .create_only = true});
   files.push_back({.path = "/etc/prometheus/prometheus.yml",
                    .content = render_prometheus_config(topology),

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "operations/deploy/files/secrets.h"
-#include "operations/deploy/test_installation.h"
+#include "operations/deploy/test_util.h"
 
 namespace cc::deploy {
 namespace {

@@ -81,7 +81,7 @@ missing_partition() {
     WHERE to_regclass('config_center.audit') IS NOT NULL AND to_regclass('config_center.' || name) IS NULL"
 }
 
-# As the leader creates partitions (src/server/archive/writer.cc): CREATE TABLE … PARTITION OF would block clients.
+# As the leader creates partitions (src/server/archive/batch_writer.cc): CREATE TABLE … PARTITION OF would block clients.
 create_partition() {
   : "${owner?}"
   archive_sql "

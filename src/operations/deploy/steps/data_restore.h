@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "base/system/file.h"
 #include "operations/deploy/steps/executor.h"
-#include "operations/deploy/steps/program_version.h"
+#include "operations/deploy/steps/program_release.h"
 #include "operations/deploy/steps/step.h"
 
 namespace cc::deploy {

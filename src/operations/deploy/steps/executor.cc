@@ -9,7 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "base/errors.h"
 #include "base/text/text.h"
-#include "operations/deploy/hosts/in_parallel.h"
+#include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/shell_script.h"
 

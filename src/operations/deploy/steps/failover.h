@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "operations/deploy/steps/deployment_order.h"
-#include "operations/deploy/steps/deployment_record.h"
+#include "operations/deploy/steps/deployment_stages.h"
+#include "operations/deploy/steps/deployment_history.h"
 #include "operations/deploy/steps/executor.h"
 #include "operations/deploy/topology/topology.h"
 

@@ -5,10 +5,10 @@
 
 #include "base/system/file.h"
 #include "base/system/process.h"
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
-#include "operations/deploy/test_installation.h"
+#include "operations/deploy/test_util.h"
 
 namespace cc::deploy {
 namespace {

@@ -8,7 +8,7 @@
 #include "operations/deploy/files/node_service.h"
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install_grafana.h"
-#include "operations/deploy/steps/package_files.h"
+#include "operations/deploy/steps/local_repository.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/topology/sites.h"
 

@@ -4,7 +4,7 @@
 
 #include "operations/deploy/scripts/errors.h"
 #include "operations/deploy/steps/errors.h"
-#include "operations/deploy/steps/package_files.h"
+#include "operations/deploy/steps/local_repository.h"
 #include "operations/deploy/steps/shell_script.h"
 
 namespace cc::deploy {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "operations/deploy/files/secrets.h"
-#include "operations/deploy/hosts/verify.h"
+#include "operations/deploy/checks/verify.h"
 #include "operations/deploy/steps/step.h"
 #include "operations/deploy/topology/topology.h"
 

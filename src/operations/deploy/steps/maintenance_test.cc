@@ -7,11 +7,11 @@
 
 #include "base/system/file.h"
 #include "base/system/process.h"
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "operations/deploy/hosts/errors.h"
 #include "operations/deploy/hosts/fake_host.h"
 #include "operations/deploy/steps/executor.h"
-#include "operations/deploy/test_installation.h"
+#include "operations/deploy/test_util.h"
 
 namespace cc::deploy {
 namespace {

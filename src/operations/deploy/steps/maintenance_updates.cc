@@ -7,7 +7,7 @@
 #include "operations/deploy/steps/errors.h"
 #include "operations/deploy/steps/install.h"
 #include "operations/deploy/steps/maintenance.h"
-#include "operations/deploy/steps/package_files.h"
+#include "operations/deploy/steps/local_repository.h"
 #include "operations/deploy/steps/shell_script.h"
 #include "operations/deploy/steps/systemd_services.h"
 #include "operations/deploy/topology/sites.h"

@@ -6,12 +6,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_errors.h"
-#include "operations/deploy/hosts/network_check.h"
+#include "base/error_matchers.h"
+#include "operations/deploy/checks/network_check.h"
 #include "operations/deploy/steps/deployment_lock.h"
-#include "operations/deploy/steps/deployment_order.h"
-#include "operations/deploy/steps/deployment_record.h"
-#include "operations/deploy/test_installation.h"
+#include "operations/deploy/steps/deployment_stages.h"
+#include "operations/deploy/steps/deployment_history.h"
+#include "operations/deploy/test_util.h"
 #include "operations/deploy/topology/node_ids.h"
 #include "operations/deploy/topology/topology_templates.h"
 

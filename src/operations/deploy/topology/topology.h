@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "net/monitor/dashboard.h"
+#include "monitoring/dashboard.h"
 #include "operations/deploy/topology/version_range.h"
 
 namespace cc::deploy {
@@ -206,7 +206,7 @@ struct MonitoringSpec {
   };
   std::vector<Route> routes;
 
-  std::vector<monitor::Dashboard> dashboards;
+  std::vector<monitoring::Dashboard> dashboards;
 };
 
 // TLS for all connections, with certificates of an authority that is created for the installation (certificates.h).

@@ -140,13 +140,13 @@ void read_alerts(YamlFields& fields, MonitoringSpec& monitoring) {
 }
 
 void read_dashboards(YamlFields& fields, MonitoringSpec& monitoring) {
-  monitor::Dashboard defaults;
-  fields.parse<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval, monitor::parse_refresh_interval);
+  monitoring::Dashboard defaults;
+  fields.parse<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval, monitoring::parse_refresh_interval);
   fields.read_list("templates", [&](YamlFields& item) {
-    monitor::Dashboard& dashboard = monitoring.dashboards.emplace_back(defaults);
-    monitor::read_dashboard(item, dashboard);
-    for (const monitor::Panel& panel : dashboard.panels)
-      for (const monitor::Query& query : panel.queries)
+    monitoring::Dashboard& dashboard = monitoring.dashboards.emplace_back(defaults);
+    monitoring::read_dashboard(item, dashboard);
+    for (const monitoring::Panel& panel : dashboard.panels)
+      for (const monitoring::Query& query : panel.queries)
         check_ranges(item, "panels", query.text, monitoring);
   });
 }

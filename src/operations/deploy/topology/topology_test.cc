@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 #include <yaml-cpp/yaml.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "base/text/text.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/topology_templates.h"
@@ -109,7 +109,7 @@ void collect_keys(YAML::Node node, const std::string& above, std::set<std::strin
   if (!node.IsMap()) return;
   for (const auto& member : node) {
     keys.insert(normalize_path(above + member.first.Scalar()));
-    if (member.first.Scalar() == "panels") continue;  // net/monitor/dashboard.h reads them
+    if (member.first.Scalar() == "panels") continue;  // monitoring/dashboard.h reads them
     collect_keys(member.second, above + member.first.Scalar() + ".", keys);
   }
   node[std::string(kUnknownKey)] = "1";

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 
 namespace cc::deploy {
 namespace {

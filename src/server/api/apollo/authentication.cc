@@ -14,8 +14,8 @@
 #include "server/api/authentication.h"
 #include "server/identity/signed_request.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/audit_writer.h"
-#include "server/service/on_worker.h"
+#include "server/service/audit/audit_writer.h"
+#include "server/service/run_on_worker.h"
 
 namespace cc::api::apollo {
 namespace {

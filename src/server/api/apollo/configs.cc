@@ -18,7 +18,7 @@
 #include "server/api/apollo/request.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 #include "server/api/spring_responses.h"
 #include "server/api/untrusted_content.h"
 #include "server/service/cluster/read_consistency.h"

@@ -14,9 +14,9 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/keys/flat_keys.h"
-#include "server/service/configs/base_release.h"
-#include "server/service/configs/property_sources.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/reads/delta_base.h"
+#include "server/service/reads/property_sources.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api::apollo {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "base/async/task.h"
 #include "server/api/apollo/namespace.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 #include "server/service/context.h"
 
 namespace cc::api::apollo {

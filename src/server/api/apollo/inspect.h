@@ -1,7 +1,7 @@
 // What a client of Apollo gets, for explanations.
 #pragma once
 
-#include "server/service/configs/explain.h"
+#include "server/service/history/explain.h"
 
 namespace cc::api::apollo {
 

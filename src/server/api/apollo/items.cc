@@ -8,10 +8,10 @@
 
 #include "base/text/text.h"
 #include "documents/formats/format.h"
-#include "documents/keys/copy_keys.h"
-#include "documents/keys/set_value.h"
+#include "documents/edit/copy_keys.h"
+#include "documents/edit/set_value.h"
 #include "model/quote.h"
-#include "server/service/configs/property_sources.h"
+#include "server/service/reads/property_sources.h"
 
 namespace cc::api::apollo {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <boost/json.hpp>
 
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "server/api/apollo/open_api.h"
 #include "server/api/apollo/routes.h"
 #include "server/api/authentication.h"

@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "server/api/apollo/spellings.h"
-#include "server/service/configs/config_lookup.h"
-#include "server/service/configs/property_sources.h"
+#include "server/api/apollo/case_variants.h"
+#include "server/service/reads/config_lookup.h"
+#include "server/service/reads/property_sources.h"
 
 namespace cc::api::apollo {
 namespace {

@@ -9,13 +9,13 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "server/api/apollo/unreleased.h"
+#include "server/api/apollo/namespace_drafts.h"
 #include "server/api/authentication.h"
 #include "server/api/forwarding.h"
 #include "server/api/json_body.h"
 #include "server/api/spring_responses.h"
 #include "server/service/configs/configs.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::apollo {

@@ -10,7 +10,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "server/api/json_body.h"
 
 namespace cc::api::apollo {

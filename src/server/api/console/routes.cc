@@ -11,7 +11,7 @@
 #include "base/text/replace_all.h"
 #include "base/text/text.h"
 #include "net/http/message/compression.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "server/api/authentication.h"
 #include "server/api/console/errors.h"
 #include "server/api/console/file_response.h"

@@ -8,7 +8,7 @@
 
 #include "server/api/consul/routes.h"
 #include "server/api/native/test_api.h"
-#include "server/service/cluster/test_instances.h"
+#include "server/service/instances/test_instances.h"
 
 namespace cc::api::consul {
 namespace {

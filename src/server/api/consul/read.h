@@ -3,7 +3,7 @@
 
 #include "base/async/task.h"
 #include "net/http/message/request_response.h"
-#include "server/api/consul/answered_queries.h"
+#include "server/api/consul/served_query_tracker.h"
 #include "server/service/context.h"
 
 namespace cc::api::consul {

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api::consul {
 

@@ -9,7 +9,7 @@
 #include <fmt/format.h>
 
 #include "server/api/authentication.h"
-#include "server/api/consul/answered_queries.h"
+#include "server/api/consul/served_query_tracker.h"
 #include "server/api/consul/datacenter.h"
 #include "server/api/consul/read.h"
 #include "server/api/consul/request.h"

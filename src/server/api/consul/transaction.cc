@@ -14,7 +14,7 @@
 #include "server/api/consul/request.h"
 #include "server/api/consul/responses.h"
 #include "server/api/json_body.h"
-#include "server/service/configs/readable_configs.h"
+#include "server/service/reads/readable_configs.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::consul {

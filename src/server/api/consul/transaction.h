@@ -12,7 +12,7 @@
 #include "model/roles.h"
 #include "model/types.h"
 #include "server/identity/caller.h"
-#include "server/service/answer_key.h"
+#include "server/service/response_key.h"
 #include "server/service/configs/transaction.h"
 #include "store/view/config_view.h"
 

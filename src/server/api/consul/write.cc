@@ -17,11 +17,11 @@
 #include "server/api/consul/routes.h"
 #include "server/api/consul/transaction.h"
 #include "server/api/gray_releases_header.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 #include "server/service/authorization.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/transaction.h"
-#include "server/service/response_work.h"
+#include "server/service/response_queue.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::consul {

@@ -13,9 +13,9 @@
 #include "server/api/authentication.h"
 #include "server/api/nacos/configs.h"
 #include "server/api/nacos/handler.h"
-#include "server/api/nacos/selection.h"
+#include "server/api/nacos/config_selector.h"
 #include "server/service/authorization.h"
-#include "server/service/configs/readable_configs.h"
+#include "server/service/reads/readable_configs.h"
 #include "server/service/gray/gray.h"
 #include "server/service/secrets/secret_visibility.h"
 

@@ -8,7 +8,7 @@
 #include "server/api/nacos/handler.h"
 #include "server/api/nacos/request.h"
 #include "server/api/nacos/routes.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 
 namespace cc::api::nacos {
 namespace {

@@ -14,10 +14,10 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/cluster/read_consistency.h"
 #include "server/service/configs/configs.h"
-#include "server/service/configs/environments.h"
+#include "server/service/scopes/scopes.h"
 #include "server/service/configs/transaction.h"
 #include "server/service/gray/gray.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::nacos {

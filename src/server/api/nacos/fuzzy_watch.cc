@@ -12,9 +12,9 @@
 
 #include "model/quote.h"
 #include "server/api/nacos/payload.h"
-#include "server/api/nacos/selection.h"
+#include "server/api/nacos/config_selector.h"
 #include "server/service/authorization.h"
-#include "server/service/configs/readable_configs.h"
+#include "server/service/reads/readable_configs.h"
 
 namespace cc::api::nacos {
 namespace {

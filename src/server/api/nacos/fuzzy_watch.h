@@ -15,7 +15,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "net/grpc/server.h"
-#include "server/api/nacos/reply.h"
+#include "server/api/nacos/grpc_reply.h"
 #include "server/service/context.h"
 
 namespace cc::api::nacos {

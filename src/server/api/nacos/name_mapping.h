@@ -5,7 +5,7 @@
 
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/cluster/instance_record.h"
+#include "server/service/instances/instance_record.h"
 #include "server/service/context.h"
 
 namespace cc::api::nacos {

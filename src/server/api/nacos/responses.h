@@ -8,7 +8,7 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api::nacos {
 

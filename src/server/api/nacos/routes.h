@@ -6,7 +6,7 @@
 //   v1/auth/users/login and others                     user and password → token   login.cc
 //   v1/console/health/readiness and others             what scripts wait for       health.cc
 //
-// Service discovery returns 501. Clients since Nacos 2 also use gRPC: see clients.h.
+// Service discovery returns 501. Clients since Nacos 2 also use gRPC: see grpc_clients.h.
 #pragma once
 
 #include <memory>

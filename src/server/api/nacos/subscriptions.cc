@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 
 #include "server/api/nacos/payload.h"
-#include "server/api/nacos/reply.h"
+#include "server/api/nacos/grpc_reply.h"
 #include "server/service/watch.h"
 
 namespace cc::api::nacos {

@@ -21,7 +21,7 @@
 
 #include "net/grpc/server.h"
 #include "server/api/nacos/name_mapping.h"
-#include "server/service/cluster/instance_tracking.h"
+#include "server/service/instances/instance_tracking.h"
 #include "server/service/context.h"
 #include "store/view/config_view.h"
 

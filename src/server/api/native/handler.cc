@@ -11,7 +11,7 @@
 #include "contract/errors.h"
 #include "model/gray.h"
 #include "model/quote.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "net/http/message/etag.h"
 #include "server/api/errors.h"
 #include "server/api/forwarding.h"

@@ -3,11 +3,11 @@
 
 #include <string_view>
 
-#include "contract/configs/published.h"
+#include "contract/configs/publish_response.h"
 #include "model/types.h"
 #include "net/http/message/request_response.h"
 #include "server/api/authentication.h"
-#include "server/api/native/serve.h"
+#include "server/api/native/route_registry.h"
 #include "server/service/configs/configs.h"
 
 namespace cc::api::native {

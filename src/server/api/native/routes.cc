@@ -1,7 +1,7 @@
 #include "server/api/native/routes.h"
 
 #include "contract/openapi.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 
 namespace cc::api::native {
 namespace {

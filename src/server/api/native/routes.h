@@ -1,7 +1,7 @@
 // The routes of the native protocol (/v1). Each function serves the operations of one subject of contract/.
 #pragma once
 
-#include "server/api/native/serve.h"
+#include "server/api/native/route_registry.h"
 
 namespace cc::api::native {
 

@@ -11,9 +11,9 @@
 #include "base/crypto/crypto.h"
 #include "base/text/lower_case.h"
 #include "base/text/text.h"
-#include "net/grpc/http2.h"
+#include "net/grpc/http2_session.h"
 #include "net/grpc/server.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "net/http/proxy/proxy_hints.h"
 #include "server/api/errors.h"
 

@@ -5,7 +5,7 @@
 
 #include "model/name_mappings.h"
 #include "model/quote.h"
-#include "server/service/configs/mappings.h"
+#include "server/service/scopes/mappings.h"
 
 namespace cc::api::spring {
 

@@ -5,7 +5,7 @@
 
 #include "base/async/task.h"
 #include "base/result.h"
-#include "server/service/configs/property_sources.h"
+#include "server/service/reads/property_sources.h"
 #include "server/service/context.h"
 
 namespace cc::api::spring {

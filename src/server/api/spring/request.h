@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "net/http/message/request_response.h"
-#include "server/service/configs/property_sources.h"
+#include "server/service/reads/property_sources.h"
 
 namespace cc::api::spring {
 

@@ -11,11 +11,11 @@
 #include "base/log.h"
 #include "base/text/text.h"
 #include "model/team.h"
-#include "net/http/proxy/outer_url.h"
+#include "net/http/proxy/external_url.h"
 #include "server/api/authentication.h"
 #include "server/api/forwarding.h"
 #include "server/api/native/handler.h"
-#include "server/api/native/serve.h"
+#include "server/api/native/route_registry.h"
 #include "server/api/session_cookie.h"
 #include "server/api/sso/errors.h"
 #include "server/api/sso/login_state.h"
@@ -23,7 +23,7 @@
 #include "server/identity/login_code.h"
 #include "server/identity/provider_claims.h"
 #include "server/service/access/sso.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 
 namespace cc::api::sso {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "net/http/router.h"
-#include "server/api/sso/provider.h"
+#include "server/api/sso/oidc_client.h"
 #include "server/service/context.h"
 
 namespace cc::api::sso {

@@ -1,9 +1,9 @@
 // The response of GET /v1/backups: the backups in the storage, and the time of the next one.
 #pragma once
 
-#include "server/node/backup/scheduled_backups.h"
+#include "server/node/backup/backup_scheduler.h"
 #include "server/node/settings/settings.h"
-#include "server/service/cluster/backup_list.h"
+#include "server/service/storage/backup_catalog.h"
 
 namespace cc::node {
 

@@ -17,14 +17,14 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "server/node/backup/errors.h"
-#include "server/node/backup/scheduled_backups.h"
-#include "server/node/damaged_state.h"
+#include "server/node/backup/backup_scheduler.h"
+#include "server/node/state_quarantine.h"
 #include "server/node/logger.h"
 #include "server/node/settings/peers.h"
 #include "store/consensus/log.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 #include "store/state/sqlite/inspect_file.h"
 
 namespace cc::node {
@@ -79,16 +79,16 @@ Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
 // them again.
 Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored, state::AccessSnapshot& access) {
   if (access.keyring.empty()) return {};
-  const auto later = sealing::Keyring::unwrap(access.keyring, keys);
+  const auto later = encryption::Keyring::unwrap(access.keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
   TRY(const std::string wrapped, state::read_file_keyring(restored));
   if (keyring_key_ids(access.keyring).contains(keyring_key_ids(wrapped))) return {};
-  const auto earlier = sealing::Keyring::unwrap(wrapped, keys);
+  const auto earlier = encryption::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> matching_keys = keys;
-  std::erase_if(matching_keys, [&](const std::string& key) { return !sealing::can_unwrap(access.keyring, key); });
+  std::erase_if(matching_keys, [&](const std::string& key) { return !encryption::can_unwrap(access.keyring, key); });
   // Without the parts of observers, which would differ between the nodes. The leader adds them again.
   access.keyring = later->merged_with(*earlier).with_observers({}).wrap(matching_keys);
   return {};
@@ -129,7 +129,7 @@ bool is_restored_as_single_node(const Settings& settings) {
 // generate it. Returns whether the keyring was dropped, and the passwords with it.
 Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
   TRY(const std::string wrapped, state::read_file_keyring(state));
-  if (wrapped.empty() || sealing::Keyring::unwrap(wrapped, keys)) return false;
+  if (wrapped.empty() || encryption::Keyring::unwrap(wrapped, keys)) return false;
   TRY(const bool unused, state::drop_unused_keyring(state));
   if (unused) return true;
   return fail(errors::RestoreNeedsPreviousKey{});

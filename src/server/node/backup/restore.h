@@ -9,10 +9,10 @@
 #include "base/clock.h"
 #include "base/result.h"
 #include "server/backup/backup.h"
-#include "server/node/backup/postgres_history_backup.h"
-#include "server/node/data_folder.h"
+#include "server/node/backup/archive_backup.h"
+#include "server/node/data_directory.h"
 #include "server/node/settings/settings.h"
-#include "store/state/sqlite/restore.h"
+#include "store/state/restore/restore.h"
 
 namespace cc::node {
 

@@ -9,7 +9,7 @@
 #include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
 #include "net/http/client/client.h"
-#include "server/backup/scratch_folder.h"
+#include "server/backup/scratch_directory.h"
 #include "server/node/backup/errors.h"
 #include "server/node/backup/restore.h"
 #include "server/node/logger.h"

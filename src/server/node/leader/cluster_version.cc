@@ -1,7 +1,7 @@
 #include "server/node/leader/cluster_version.h"
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/logger.h"
 #include "store/proto/command.pb.h"
 

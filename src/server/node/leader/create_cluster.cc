@@ -2,13 +2,13 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "server/identity/password.h"
 #include "server/node/errors.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "store/proto/command.pb.h"
-#include "store/sealing/keyring.h"
-#include "store/state/refusal.h"
+#include "store/encryption/keyring.h"
+#include "store/state/outcome_error.h"
 
 namespace cc::node {
 namespace {
@@ -74,7 +74,7 @@ Result<> propose_initialization(const CreateClusterOptions& options, const Gener
   auto& operation = *command.mutable_initialize_cluster();
   operation.set_cluster_id(credentials.cluster_id);
   operation.set_version(static_cast<std::uint32_t>(options.log.status().max_common_version));
-  const sealing::Keyring keyring = sealing::Keyring::create();
+  const encryption::Keyring keyring = encryption::Keyring::create();
   operation.set_keyring(keyring.wrap(options.encryption_keys));
   add_environment(operation, "dev", "green");
   add_environment(operation, "staging", "orange");

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "server/node/state_machine.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 #include "store/state/sqlite/inspect_file.h"
 #include "store/state/state.h"
 
@@ -57,7 +57,7 @@ TEST_F(CreateClusterTest, CreatesTheKeyringWithTheFirstCommand) {
   ASSERT_TRUE(create());
   ASSERT_NE(cluster_id(), "");
   EXPECT_EQ(state_->position().revision, 1u);
-  EXPECT_TRUE(sealing::Keyring::unwrap(state::read_file_keyring(directory_.path() / "state.db").value(), keys_));
+  EXPECT_TRUE(encryption::Keyring::unwrap(state::read_file_keyring(directory_.path() / "state.db").value(), keys_));
 }
 
 TEST_F(CreateClusterTest, KeepsAnExistingCluster) {

@@ -11,7 +11,7 @@
 #include "base/clock.h"
 #include "model/gray.h"
 #include "server/node/leader/canary_analysis.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 
 namespace cc::node {
 

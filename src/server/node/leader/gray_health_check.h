@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 #include "model/gray.h"
-#include "server/notifications/http_and_mail_client.h"
+#include "server/notifications/outbound_client.h"
 #include "server/notifications/options.h"
 #include "server/service/gray/gray_guard.h"
 

@@ -8,9 +8,9 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/logger.h"
-#include "server/service/checks/public_reason.h"
+#include "server/service/checks/public_error_message.h"
 #include "server/service/configs/command_conversion.h"
 #include "store/state/apply/errors.h"
 

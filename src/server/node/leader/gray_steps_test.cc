@@ -5,9 +5,9 @@
 
 #include <gmock/gmock.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "model/change_request.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/state_machine_fixture.h"
 
 namespace cc::node {

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/logger.h"
 #include "store/proto/command.pb.h"
 

@@ -4,29 +4,29 @@
 #include <chrono>
 
 #include "base/system/thread_priority.h"
-#include "server/node/leader/check_ldap_users.h"
+#include "server/node/leader/ldap_user_sync.h"
 #include "server/node/leader/cluster_version.h"
 #include "server/node/leader/gray_health_check.h"
 #include "server/node/leader/gray_steps.h"
 #include "server/node/leader/history_retention.h"
-#include "server/node/leader/maintain_keyring.h"
-#include "server/node/leader/name_timeline.h"
+#include "server/node/leader/keyring_job.h"
+#include "server/node/leader/timeline_id.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/leader/publish_watcher.h"
 #include "server/node/leader/scheduled_changes.h"
-#include "server/node/leader/store_token_keys.h"
-#include "server/node/leader/wait_for_log.h"
-#include "server/node/leader/watch_access_keys.h"
-#include "server/service/access/key_uses.h"
+#include "server/node/leader/token_key_sync.h"
+#include "server/node/log_future.h"
+#include "server/node/leader/access_key_monitor.h"
+#include "server/service/access/key_usage.h"
 #include "server/service/gray/gray_guard.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 
 namespace cc::node {
 namespace {
 
 Result<GuardVerdict> query_release_guard(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
-  const sealing::KeyringPtr keyring = context.keyring();
-  TRY(const service::GuardCredentials guard, service::decrypt_guard(keyring ? *keyring : sealing::Keyring(), release.steps));
+  const encryption::KeyringPtr keyring = context.keyring();
+  TRY(const service::GuardCredentials guard, service::decrypt_guard(keyring ? *keyring : encryption::Keyring(), release.steps));
   return GuardClient(notification_options(context.settings)).query(release, guard, stop);
 }
 

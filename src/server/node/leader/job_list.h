@@ -7,16 +7,16 @@
 #include "base/clock.h"
 #include "server/archive/archive.h"
 #include "server/ldap/client.h"
-#include "server/node/backup/scheduled_backups.h"
+#include "server/node/backup/backup_scheduler.h"
 #include "server/node/io_thread.h"
 #include "server/node/leader/leader_jobs.h"
 #include "server/node/monitoring/counters.h"
 #include "server/node/settings/settings.h"
-#include "server/notifications/retrying_sender.h"
+#include "server/notifications/dispatcher.h"
 #include "server/redis/edge_copy.h"
-#include "server/service/cluster/survey.h"
+#include "server/service/cluster/fan_out.h"
 #include "store/consensus/log.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 #include "store/state/queries/queries.h"
 
 namespace cc::node {
@@ -35,7 +35,7 @@ struct JobContext {
   redis::EdgeCopy* edge_copy;  // null without Redis
   service::FanOutSources fan_out;
   Counters& counters;
-  std::function<sealing::KeyringPtr()> keyring{};  // StateMachine::keyring()
+  std::function<encryption::KeyringPtr()> keyring{};  // StateMachine::keyring()
   ldap::Client* ldap = nullptr;                    // null without a directory
 };
 

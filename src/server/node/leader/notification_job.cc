@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::node {
@@ -83,11 +83,11 @@ std::unique_ptr<notifications::Dispatcher> make_retrying_sender(const Settings& 
       .state_file = state_file,
       .commit_notifier = commit_notifier,
       .catch_up = [&log](const std::stop_token& stop) { return wait_until_caught_up(log, stop); },
-      .keyring = [&queries, keys = encryption_keys(settings)]() -> Result<sealing::KeyringPtr> {
+      .keyring = [&queries, keys = encryption_keys(settings)]() -> Result<encryption::KeyringPtr> {
         TRY(const state::StoredKeyring encryption, queries.get_keyring());
         if (encryption.generation == 0) return nullptr;
-        TRY(auto keyring, sealing::Keyring::unwrap(encryption.wrapped, keys));
-        return std::make_shared<const sealing::Keyring>(std::move(keyring));
+        TRY(auto keyring, encryption::Keyring::unwrap(encryption.wrapped, keys));
+        return std::make_shared<const encryption::Keyring>(std::move(keyring));
       },
       .cluster_id = std::move(cluster_id),
       .record_progress = [&log, &clock](const std::vector<notifications::SubscriptionProgress>& progress, milliseconds timeout,

@@ -8,7 +8,7 @@
 #include "base/async/event_notifier.h"
 #include "base/clock.h"
 #include "server/node/settings/settings.h"
-#include "server/notifications/retrying_sender.h"
+#include "server/notifications/dispatcher.h"
 #include "store/consensus/log.h"
 #include "store/state/queries/queries.h"
 

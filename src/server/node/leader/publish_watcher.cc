@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/async/interruptible_sleep.h"
-#include "server/node/leader/wait_for_log.h"
+#include "server/node/log_future.h"
 #include "server/node/logger.h"
 #include "server/service/configs/command_conversion.h"
 #include "store/proto/command.pb.h"

@@ -15,7 +15,7 @@
 
 #include "base/clock.h"
 #include "server/node/leader/canary_analysis.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 #include "store/consensus/log.h"
 #include "store/state/queries/queries.h"
 #include "store/state/queries/recent_changes.h"

@@ -11,8 +11,8 @@
 #include "base/system/host_port.h"
 #include "base/system/local_addresses.h"
 #include "base/text/text.h"
-#include "net/monitor/runbooks.h"
-#include "server/notifications/http_and_mail_client.h"
+#include "monitoring/runbooks.h"
+#include "server/notifications/outbound_client.h"
 
 namespace cc::node {
 namespace {
@@ -24,7 +24,7 @@ constexpr std::size_t kMaxQueuedAlerts = 200;  // maximum number of unsent notif
 constexpr auto kWebhookTimeout = 5s;
 
 // Labels that identify this node.
-monitor::LabelMap node_labels(const std::string& address) {
+monitoring::LabelMap node_labels(const std::string& address) {
   return {{"host", local_host_name()}, {"instance", address}};
 }
 
@@ -36,9 +36,9 @@ std::string node_url(const Settings& settings, std::uint16_t port) {
 }
 
 // A rule with the name of one of the product's alerts links to its runbook, unless it has another link.
-monitor::AlertRules with_runbooks(monitor::AlertRules rules, const std::string& url) {
-  for (monitor::AlertRule& rule : rules.rules) {
-    if (const std::string path = monitor::runbook_path(rule.name); !path.empty())
+monitoring::AlertRules with_runbooks(monitoring::AlertRules rules, const std::string& url) {
+  for (monitoring::AlertRule& rule : rules.rules) {
+    if (const std::string path = monitoring::runbook_path(rule.name); !path.empty())
       rule.annotations.try_emplace("runbook_url", url + path);
   }
   return rules;
@@ -64,14 +64,14 @@ std::string describe_failure(const WebhookResult& response) {
 
 }  // namespace
 
-Result<std::optional<monitor::AlertRules>> load_alert_rules(const Settings& settings) {
+Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& settings) {
   const std::string& configured = settings.monitoring.alert_rules;
   if (configured.empty()) return std::nullopt;
   const bool is_list = configured.starts_with('[');
   const std::string origin = is_list ? "monitoring.alert_rules" : "monitoring.alert_rules: " + configured;
   auto content = is_list ? Result<std::string>(configured) : read_file(configured);
   if (!content) return fail(Code::invalid_argument, std::move(content).error().with_context("monitoring.alert_rules"));
-  auto rules = monitor::parse_alert_rules(*content, is_list ? "" : configured);
+  auto rules = monitoring::parse_alert_rules(*content, is_list ? "" : configured);
   if (!rules) return fail(std::move(rules).error().with_context("monitoring.alert_rules"));
   std::string addresses = settings.monitoring.alert_webhooks;
   std::ranges::replace(addresses, ',', '\n');
@@ -90,7 +90,7 @@ Result<std::optional<monitor::AlertRules>> load_alert_rules(const Settings& sett
   return rules;
 }
 
-AlertSender::AlertSender(monitor::AlertRules rules, const Settings& settings, std::uint16_t port,
+AlertSender::AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port,
                    std::function<std::string()> scrape_metrics, const Clock& clock)
     : url_(node_url(settings, port)),
       alerts_(with_runbooks(std::move(rules), url_), node_labels(format_host_and_port(settings.server.host, port))),
@@ -119,8 +119,8 @@ void AlertSender::stop_evaluating() {
 
 void AlertSender::evaluate_rules(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    for (const monitor::Notification& alert :
-         alerts_.evaluate(monitor::parse_exposition(scrape_metrics_()), clock_.now(), clock_.wall_time())) {
+    for (const monitoring::Notification& alert :
+         alerts_.evaluate(monitoring::parse_exposition(scrape_metrics_()), clock_.now(), clock_.wall_time())) {
       kAlertingLog.warn(alert.is_firing() ? "alert firing" : "alert resolved",
                         {{"alert", alert.rule}, {"series", alert.alerts.size()}});
       const std::string notification = to_json(alert, url_);

@@ -13,18 +13,18 @@
 #include <thread>
 
 #include "base/clock.h"
-#include "net/monitor/alert_evaluation.h"
+#include "monitoring/alert_evaluator.h"
 #include "server/node/settings/settings.h"
 
 namespace cc::node {
 
 // The rules of the settings or of their file, with all webhooks; nothing if there are none.
-Result<std::optional<monitor::AlertRules>> load_alert_rules(const Settings& settings);
+Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& settings);
 
 class AlertSender {
  public:
   // `port`: of the API. `scrape_metrics` returns the metrics; it may wait for the I/O threads. `clock` must outlive this object.
-  AlertSender(monitor::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> scrape_metrics,
+  AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port, std::function<std::string()> scrape_metrics,
            const Clock& clock);
   ~AlertSender();  // waits a few seconds at most for a notification that is being sent
   AlertSender(const AlertSender&) = delete;
@@ -48,7 +48,7 @@ class AlertSender {
   static void send_queued(WebhookQueue& queue, const std::stop_token& stop);
 
   const std::string url_;
-  monitor::AlertEvaluator alerts_;
+  monitoring::AlertEvaluator alerts_;
   const std::function<std::string()> scrape_metrics_;
   const Clock& clock_;
   std::deque<WebhookQueue> queues_;

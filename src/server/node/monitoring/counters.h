@@ -7,15 +7,15 @@
 #include <mutex>
 #include <string>
 
-#include "net/monitor/histogram.h"
+#include "monitoring/histogram.h"
 
 namespace cc::node {
 
 struct Counters {
-  monitor::Histogram commit_latency, write_latency, apply_latency;  // filled by the log thread
+  monitoring::Histogram commit_latency, write_latency, apply_latency;  // filled by the log thread
   std::atomic<std::uint64_t> applied_commands{0};
   std::atomic<std::uint64_t> index_lag{1};      // server/node/index_updater.h; not known to be 0 at first
-  std::atomic<bool> ldap_check_failing{false};  // server/node/leader/check_ldap_users.h
+  std::atomic<bool> ldap_check_failing{false};  // server/node/leader/ldap_user_sync.h
 
   std::mutex mutex;
   std::map<std::string, std::uint64_t> publishes, deletes;  // by environment; guarded by mutex

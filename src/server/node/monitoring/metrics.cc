@@ -17,9 +17,9 @@
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "model/roles.h"
-#include "net/monitor/exposition.h"
+#include "monitoring/exposition.h"
 #include "server/archive/archive.h"
-#include "server/node/damaged_state.h"
+#include "server/node/state_quarantine.h"
 #include "server/redis/edge_copy.h"
 
 namespace cc::node {
@@ -46,7 +46,7 @@ double count_open_files() {
 }
 
 // Metrics from /proc/self, with the names that Prometheus' client libraries use.
-void add_process(monitor::Exposition& page) {
+void add_process(monitoring::Exposition& page) {
   const double page_size = static_cast<double>(::sysconf(_SC_PAGESIZE));
   const double ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
   if (const auto statm = read_file("/proc/self/statm")) {
@@ -73,7 +73,7 @@ void add_process(monitor::Exposition& page) {
   page.add("process_max_fds", static_cast<double>(limit.rlim_cur));
 }
 
-void add_log(monitor::Exposition& page, const consensus::Status& status) {
+void add_log(monitoring::Exposition& page, const consensus::Status& status) {
   using consensus::Role;
   // A log thread that hangs cannot note that another node leads now.
   const bool was_replaced = status.role == Role::leader && status.stalled && status.left_behind;
@@ -109,7 +109,7 @@ void add_log(monitor::Exposition& page, const consensus::Status& status) {
   gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
 }
 
-void add_cluster(monitor::Exposition& page, const consensus::Status& status, bool stale) {
+void add_cluster(monitoring::Exposition& page, const consensus::Status& status, bool stale) {
   using consensus::Membership;
   page.add("config_center_stale", stale ? 1 : 0);
   const auto clock = std::ranges::find(status.clock_skews, status.node_id, &consensus::ClockSkew::node);
@@ -136,10 +136,10 @@ void add_cluster(monitor::Exposition& page, const consensus::Status& status, boo
   }
 }
 
-void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<IoThread>>& threads) {
-  std::map<monitor::RequestStats::Key, std::uint64_t> counts;
-  std::map<std::string, monitor::Histogram::Snapshot> latencies;
-  monitor::Histogram::Snapshot histogram_sample;
+void add_requests(monitoring::Exposition& page, const std::vector<std::unique_ptr<IoThread>>& threads) {
+  std::map<monitoring::RequestStats::Key, std::uint64_t> counts;
+  std::map<std::string, monitoring::Histogram::Snapshot> latencies;
+  monitoring::Histogram::Snapshot histogram_sample;
   for (const auto& thread : threads) {
     thread->request_counts().merge_into(counts, latencies);
     histogram_sample += thread->watch_latency().snapshot();
@@ -154,7 +154,7 @@ void add_requests(monitor::Exposition& page, const std::vector<std::unique_ptr<I
   page.add("config_center_watch_delay_seconds", histogram_sample);
 }
 
-void add_response_cache(monitor::Exposition& page, const service::ResponseCache::Stats& cache) {
+void add_response_cache(monitoring::Exposition& page, const service::ResponseCache::Stats& cache) {
   page.add("config_center_answer_cache_hits_total", static_cast<double>(cache.hits));
   page.add("config_center_answer_cache_misses_total", static_cast<double>(cache.misses));
   page.add("config_center_answer_cache_evictions_total", static_cast<double>(cache.evictions));
@@ -162,7 +162,7 @@ void add_response_cache(monitor::Exposition& page, const service::ResponseCache:
   page.add("config_center_answer_cache_max_bytes", static_cast<double>(cache.max_bytes));
 }
 
-void add_counters(monitor::Exposition& page, const Counters& counters) {
+void add_counters(monitoring::Exposition& page, const Counters& counters) {
   page.add("config_center_commit_duration_seconds", counters.commit_latency.snapshot());
   page.add("config_center_apply_duration_seconds", counters.apply_latency.snapshot());
   page.add("config_center_log_write_duration_seconds", counters.write_latency.snapshot());
@@ -171,7 +171,7 @@ void add_counters(monitor::Exposition& page, const Counters& counters) {
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
 // above 0.
-void add_environments(monitor::Exposition& page, const MetricsSources& sources) {
+void add_environments(monitoring::Exposition& page, const MetricsSources& sources) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
   for (const auto& thread : sources.threads)
     thread->read_counts().merge_into(reads);
@@ -188,7 +188,7 @@ void add_environments(monitor::Exposition& page, const MetricsSources& sources) 
 }
 
 // `name`: the name of the projection.
-void add_projection(monitor::Exposition& page, std::string_view name, const ProjectionStatus& status) {
+void add_projection(monitoring::Exposition& page, std::string_view name, const ProjectionStatus& status) {
   const auto add = [&](std::string_view suffix, auto value) {
     page.add(fmt::format("config_center_{}_{}", name, suffix), static_cast<double>(value));
   };
@@ -202,7 +202,7 @@ void add_projection(monitor::Exposition& page, std::string_view name, const Proj
   add("went_back_total", status.rewinds);
 }
 
-void add_archive(monitor::Exposition& page, const ProjectionStatus& status) {
+void add_archive(monitoring::Exposition& page, const ProjectionStatus& status) {
   add_projection(page, "archive", status);
   const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
   gauge("config_center_archive_writing", status.is_writer);
@@ -215,13 +215,13 @@ double to_unix_seconds(const std::optional<Timestamp>& time) {
   return time ? std::chrono::duration<double>(time->time_since_epoch()).count() : 0.0;
 }
 
-void add_maintenance(monitor::Exposition& page, const MaintenanceScheduler::Status& status) {
+void add_maintenance(monitoring::Exposition& page, const MaintenanceScheduler::Status& status) {
   page.add("config_center_maintenance_last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
   page.add("config_center_maintenance_success_total", static_cast<double>(status.successes));
   page.add("config_center_maintenance_failures_total", static_cast<double>(status.failures));
 }
 
-void add_backups(monitor::Exposition& page, const BackupScheduler::Status& status) {
+void add_backups(monitoring::Exposition& page, const BackupScheduler::Status& status) {
   const auto add = [&](std::string_view suffix, double value) {
     page.add(fmt::format("config_center_backup_{}", suffix), value);
   };
@@ -236,14 +236,14 @@ void add_backups(monitor::Exposition& page, const BackupScheduler::Status& statu
   add("failures_total", static_cast<double>(status.failures));
 }
 
-void add_notifications(monitor::Exposition& page, const notifications::Dispatcher::Stats& status) {
+void add_notifications(monitoring::Exposition& page, const notifications::Dispatcher::Stats& status) {
   page.add("config_center_notifications_delivered_total", static_cast<double>(status.delivered));
   page.add("config_center_notifications_refused_total", static_cast<double>(status.failed_attempts));
   page.add("config_center_notifications_given_up_total", static_cast<double>(status.abandoned));
   page.add("config_center_notifications_failing_receivers", static_cast<double>(status.failing_receivers));
 }
 
-void add_disk(monitor::Exposition& page, const Path& directory) {
+void add_disk(monitoring::Exposition& page, const Path& directory) {
   std::uint64_t state_bytes = 0;
   for (const char* name : {"state.db", "state.db-wal"}) {
     std::error_code error;
@@ -257,7 +257,7 @@ void add_disk(monitor::Exposition& page, const Path& directory) {
   if (const auto free = free_disk_bytes(directory)) page.add("config_center_disk_free_bytes", static_cast<double>(*free));
 }
 
-void add_security(monitor::Exposition& page, const MetricsSources& sources) {
+void add_security(monitoring::Exposition& page, const MetricsSources& sources) {
   auto counts = sources.audit.counts();
   // Exported from the start: Prometheus shows no increase for a series that begins with its first failure.
   for (const std::string_view outcome : {std::string_view("done"), to_string(Code::unauthenticated)})
@@ -288,7 +288,7 @@ void add_security(monitor::Exposition& page, const MetricsSources& sources) {
 
 // Blocks: reads file sizes.
 std::string render_metrics(const MetricsSources& sources, std::size_t watchers, const IoThread::Stats& stats) {
-  monitor::Exposition page;
+  monitoring::Exposition page;
   page.add("config_center_info", 1, {{"version", CC_VERSION}, {"node_id", sources.settings.raft.node_id.text()}});
   page.add("config_center_watchers", static_cast<double>(watchers));
   page.add("config_center_configs", static_cast<double>(stats.configs));

@@ -7,13 +7,13 @@
 
 #include "base/clock.h"
 #include "net/http/router.h"
-#include "server/node/audit_file.h"
-#include "server/node/backup/scheduled_backups.h"
+#include "server/node/audit_file_writer.h"
+#include "server/node/backup/backup_scheduler.h"
 #include "server/node/io_thread.h"
 #include "server/node/maintenance.h"
 #include "server/node/monitoring/counters.h"
-#include "server/notifications/retrying_sender.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/notifications/dispatcher.h"
+#include "server/service/audit/audit_writer.h"
 
 namespace cc::node {
 

@@ -17,7 +17,7 @@ constexpr double kNoValue = std::numeric_limits<double>::quiet_NaN();
 // Counters that only increase, and current values.
 struct Totals {
   std::uint64_t requests = 0, errors = 0, publishes = 0;
-  monitor::Histogram::Snapshot latencies, commits;
+  monitoring::Histogram::Snapshot latencies, commits;
   double watchers = 0, memory = 0, disk_used = 0, disk_free = kNoValue;
 };
 
@@ -42,8 +42,8 @@ std::uint64_t state_bytes(const Path& directory) {
 
 Totals collect_totals(const MetricsSources& sources, std::size_t watchers) {
   Totals totals{.watchers = static_cast<double>(watchers), .memory = resident_bytes()};
-  std::map<monitor::RequestStats::Key, std::uint64_t> counts;
-  std::map<std::string, monitor::Histogram::Snapshot> latencies;
+  std::map<monitoring::RequestStats::Key, std::uint64_t> counts;
+  std::map<std::string, monitoring::Histogram::Snapshot> latencies;
   for (const auto& thread : sources.threads)
     thread->request_counts().merge_into(counts, latencies);
   for (const auto& [key, count] : counts) {
@@ -87,9 +87,9 @@ service::RecentMetrics::Sample make_sample(const Totals& now, const Totals& befo
 
 }  // namespace
 
-double p99_ms(const monitor::Histogram::Snapshot& current, const monitor::Histogram::Snapshot& previous) {
+double p99_ms(const monitoring::Histogram::Snapshot& current, const monitoring::Histogram::Snapshot& previous) {
   constexpr double kQuantile = 0.99;
-  constexpr auto& kBounds = monitor::Histogram::kBounds;
+  constexpr auto& kBounds = monitoring::Histogram::kBounds;
   std::array<std::uint64_t, kBounds.size() + 1> counts{};
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < counts.size(); ++i)

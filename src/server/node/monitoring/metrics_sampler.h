@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/async/task.h"
-#include "net/monitor/histogram.h"
+#include "monitoring/histogram.h"
 #include "server/node/monitoring/metrics.h"
 #include "server/service/cluster/recent_metrics.h"
 
@@ -10,7 +10,7 @@ namespace cc::node {
 
 // In milliseconds, estimated as Prometheus' histogram_quantile() does; NaN without observations. `previous` is an
 // earlier sample of the same histogram.
-double p99_ms(const monitor::Histogram::Snapshot& current, const monitor::Histogram::Snapshot& previous);
+double p99_ms(const monitoring::Histogram::Snapshot& current, const monitoring::Histogram::Snapshot& previous);
 
 // Takes a sample now and every RecentMetrics::kStep, on an I/O thread, until it is cancelled. Reads file sizes on a
 // worker. The arguments must outlive the task.

@@ -10,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 TEST(P99, IsEstimatedWithinItsBucket) {
-  monitor::Histogram histogram;
+  monitoring::Histogram histogram;
   EXPECT_TRUE(std::isnan(p99_ms(histogram.snapshot(), {})));
   for (int i = 0; i < 99; ++i)
     histogram.observe(80us);

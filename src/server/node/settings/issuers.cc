@@ -12,7 +12,7 @@
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "net/curl/client.h"
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/identity/public_key.h"
 #include "server/node/settings/errors.h"
 

@@ -9,8 +9,8 @@
 #include "model/team.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/configs/environments.h"
-#include "server/service/on_worker.h"
+#include "server/service/scopes/scopes.h"
+#include "server/service/run_on_worker.h"
 
 namespace cc::service {
 namespace {

@@ -12,8 +12,8 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/cluster/audit_writer.h"
-#include "server/service/on_worker.h"
+#include "server/service/audit/audit_writer.h"
+#include "server/service/run_on_worker.h"
 
 namespace cc::service {
 namespace {

@@ -7,7 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "server/identity/address.h"
+#include "server/identity/ip_address.h"
 #include "server/service/access/errors.h"
 #include "server/service/errors.h"
 

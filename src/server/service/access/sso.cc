@@ -10,7 +10,7 @@
 #include "server/service/access/user_names.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "store/proto/command.pb.h"
 
 namespace cc::service {

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "model/name_check.h"
+#include "model/name_validation.h"
 #include "server/ldap/syntax.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/login.h"
@@ -14,12 +14,12 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/cluster/audit_writer.h"
-#include "server/service/configs/environments.h"
+#include "server/service/audit/audit_writer.h"
+#include "server/service/scopes/scopes.h"
 #include "server/service/propose.h"
 #include "store/proto/command.pb.h"
-#include "store/state/apply/environment_change.h"
-#include "store/state/apply/grant_change.h"
+#include "store/state/commands/environment_change.h"
+#include "store/state/commands/grant_change.h"
 #include "store/state/errors.h"
 
 namespace cc::service {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "base/text/unicode.h"
-#include "model/name_check.h"
+#include "model/name_validation.h"
 #include "server/identity/token.h"
 #include "server/service/access/errors.h"
 #include "server/service/checks/content_check.h"

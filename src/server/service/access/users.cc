@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "model/name_check.h"
-#include "model/sealed.h"
+#include "model/name_validation.h"
+#include "model/encrypted_content.h"
 #include "server/identity/password.h"
 #include "server/service/access/errors.h"
 #include "server/service/access/ldap_login.h"
@@ -11,11 +11,11 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/key_rotation.h"
 #include "store/proto/command.pb.h"
-#include "store/state/apply/grant_change.h"
+#include "store/state/commands/grant_change.h"
 
 namespace cc::service {
 namespace {

@@ -14,16 +14,16 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/diff/diff.h"
-#include "documents/keys/key_summary.h"
+#include "documents/diff/key_summary.h"
 #include "server/service/authorization.h"
 #include "server/service/change_requests/errors.h"
 #include "server/service/change_requests/review_comments.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/configs/command_conversion.h"
-#include "server/service/configs/history_source.h"
+#include "server/service/history/history_source.h"
 #include "server/service/errors.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -218,7 +218,7 @@ bool all_items_match(const log::PutChangeRequest& payload, const ChangeRequest& 
 
 // The request that put_change_request() updates in place of opening `payload`, with its contents; its number is 0 if there
 // is none. `secret`: the configs that are secret now. Blocks.
-Result<ChangeRequest> find_equal_request(const state::Queries& queries, const sealing::Keyring* keyring,
+Result<ChangeRequest> find_equal_request(const state::Queries& queries, const encryption::Keyring* keyring,
                                          const RequestContext& ctx, const log::PutChangeRequest& payload,
                                          const std::set<ConfigAddress>& secret) {
   const identity::Caller& caller = *ctx.caller;
@@ -255,7 +255,7 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const se
 
 // After a rotation of the encryption key, an equal content has other bytes. It keeps the stored ones, because the state
 // compares these. `existing`: with its contents. Blocks.
-void keep_equal_contents(const sealing::Keyring* keyring, const ChangeRequest& existing, log::PutChangeRequest& payload) {
+void keep_equal_contents(const encryption::Keyring* keyring, const ChangeRequest& existing, log::PutChangeRequest& payload) {
   for (log::ChangeItem& item : *payload.mutable_items()) {
     const auto old = std::ranges::find(existing.configs, item_address(item), &ProposedConfig::address);
     if (old == existing.configs.end() || old->content.empty() || old->content == item.content()) continue;
@@ -309,7 +309,7 @@ ChangeRequest strip_contents(const ServiceContext& services, const RequestContex
   return request;
 }
 
-contract::ProposedConfigDetails describe_proposed_config(const RequestContext& ctx, const sealing::Keyring* keyring, const ProposedConfig& config,
+contract::ProposedConfigDetails describe_proposed_config(const RequestContext& ctx, const encryption::Keyring* keyring, const ProposedConfig& config,
                                   const ReleasePtr& published, bool secret, bool masked, bool closed) {
   const std::string name = config.address.to_string();
   const bool exists = published && !published->deleted;
@@ -372,7 +372,7 @@ Result<std::pair<ReleasePtr, ReleasePtr>> releases_around(const HistorySource& s
 
 // Adds what a withdrawn change request has proposed, and the releases on which it was based, as far as both are kept.
 // The other arguments are those of put_published_changes(). Blocks.
-void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& source, const sealing::Keyring* keyring,
+void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& source, const encryption::Keyring* keyring,
                            const ChangeRequest& request, const std::vector<bool>& secret, std::uint64_t remaining_bytes,
                            contract::ChangeRequestWithContent& response) {
   for (std::size_t i = 0; i < response.configs.size(); ++i) {

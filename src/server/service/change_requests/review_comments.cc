@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "base/text/text.h"
-#include "documents/keys/same_lines.h"
+#include "documents/diff/line_mapping.h"
 #include "server/service/change_requests/errors.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/state/change_requests/errors.h"
@@ -171,7 +171,7 @@ void mask_comments(const ServiceContext& services, const RequestContext& ctx, Ch
   }
 }
 
-void decrypt_comments(const sealing::Keyring* keyring, const RequestContext& ctx, std::vector<ReviewEvent>& events) {
+void decrypt_comments(const encryption::Keyring* keyring, const RequestContext& ctx, std::vector<ReviewEvent>& events) {
   for (ReviewEvent& event : events) {
     for (std::string* text : {&event.text, &event.quote})  // mask_comments() has checked the permission
       *text = reveal_text(keyring, ctx, {.address = event.address, .content = *text, .is_secret = false}).value_or("");

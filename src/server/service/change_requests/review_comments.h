@@ -34,6 +34,6 @@ Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext&
 // Removes from the events what the caller may not see. Opens the other comments on secrets.
 void mask_comments(const ServiceContext& services, const RequestContext& ctx, ChangeRequest& request);
 // Decrypts the others. Blocks.
-void decrypt_comments(const sealing::Keyring* keyring, const RequestContext& ctx, std::vector<ReviewEvent>& events);
+void decrypt_comments(const encryption::Keyring* keyring, const RequestContext& ctx, std::vector<ReviewEvent>& events);
 
 }  // namespace cc::service

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "documents/lint/reader.h"
+#include "documents/lint/parser.h"
 
 namespace cc::service {
 namespace {

@@ -7,12 +7,12 @@
 #include "documents/formats/env.h"
 #include "documents/formats/flat_size.h"
 #include "documents/formats/format.h"
-#include "model/name_check.h"
+#include "model/name_validation.h"
 #include "model/noun.h"
 #include "server/service/checks/errors.h"
-#include "server/service/on_worker.h"
-#include "server/service/response_work.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/response_queue.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::service {
 namespace {

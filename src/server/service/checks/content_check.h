@@ -9,7 +9,7 @@
 #include "base/async/task.h"
 #include "base/result.h"
 #include "model/types.h"
-#include "server/service/checks/lint_and_schema_policy.h"
+#include "server/service/checks/content_policy.h"
 #include "server/service/context.h"
 
 namespace cc::service {

@@ -9,7 +9,7 @@
 
 #include "server/service/authorization.h"
 #include "server/service/cluster/errors.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "store/consensus/wire.h"
 
 namespace cc::service {

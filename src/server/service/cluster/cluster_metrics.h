@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "model/node_id.h"
 #include "server/service/cluster/recent_metrics.h"
-#include "server/service/cluster/survey.h"
+#include "server/service/cluster/fan_out.h"
 
 namespace cc::peer {
 class MetricsQuery;

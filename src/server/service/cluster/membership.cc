@@ -8,7 +8,7 @@
 
 #include "base/system/host_port.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/audit_writer.h"
+#include "server/service/audit/audit_writer.h"
 #include "server/service/cluster/errors.h"
 
 namespace cc::service {
@@ -54,7 +54,7 @@ Result<> validate_membership_change(const MemberChange& change) {
 }
 
 Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node) {
-  if (!services.keyring || std::ranges::count(services.keyring->observers(), node.text(), &sealing::ObserverGrant::node) == 0)
+  if (!services.keyring || std::ranges::count(services.keyring->observers(), node.text(), &encryption::ObserverGrant::node) == 0)
     return {};
   return fail(errors::ObserverLacksKeyOfVoters{.node = node.text()});
 }

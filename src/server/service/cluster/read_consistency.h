@@ -1,5 +1,5 @@
 // Read consistency. By default a read immediately returns the data of this node, which includes everything that a
-// node of its site has acknowledged or told a client of (settled.h).
+// node of its site has acknowledged or told a client of (propagation.h).
 #pragma once
 
 #include <chrono>

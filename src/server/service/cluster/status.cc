@@ -10,9 +10,9 @@
 #include "server/redis/edge_copy.h"
 #include "server/service/access/login.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/audit_writer.h"
-#include "server/service/cluster/survey.h"
-#include "server/service/on_worker.h"
+#include "server/service/audit/audit_writer.h"
+#include "server/service/cluster/fan_out.h"
+#include "server/service/run_on_worker.h"
 #include "store/consensus/wire.h"
 
 namespace cc::service {

@@ -10,7 +10,7 @@
 #include "contract/cluster/health.h"
 #include "contract/cluster/nodes.h"
 #include "model/types.h"
-#include "server/service/cluster/raft_group.h"
+#include "server/service/cluster/raft_cluster.h"
 #include "server/service/context.h"
 #include "store/consensus/log.h"
 

@@ -11,7 +11,7 @@
 #include "documents/lint/problem.h"
 #include "model/types.h"
 #include "server/service/configs/expected_revision.h"
-#include "server/service/configs/history_source.h"
+#include "server/service/history/history_source.h"
 #include "server/service/context.h"
 #include "store/state/queries/queries.h"
 

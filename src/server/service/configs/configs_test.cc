@@ -3,9 +3,9 @@
 #include <gmock/gmock.h>
 
 #include "base/crypto/crypto.h"
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "server/service/configs/drafts.h"
-#include "server/service/configs/history.h"
+#include "server/service/history/history.h"
 #include "server/service/propose.h"
 #include "server/service/test_node.h"
 

@@ -10,7 +10,7 @@
 #include "server/service/checks/content_check.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/configs/errors.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
@@ -67,10 +67,10 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
   if (published && published->revealed_copy && try_reveal(ctx, published->address_text, published->number)) {
     CO_TRY(request.content,
            co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
-             const sealing::Document before{.format = published->format, .content = reveal_content(ctx, *published)};
+             const encryption::Document before{.format = published->format, .content = reveal_content(ctx, *published)};
              // Invalid content is treated as text.
-             const sealing::Document after{.format = check_result ? *request.format : Format::text, .content = request.content};
-             return sealing::restore_encrypted_values(*keyring, address, before, after, sealing::PlaintextPolicy::allow, deadline);
+             const encryption::Document after{.format = check_result ? *request.format : Format::text, .content = request.content};
+             return encryption::restore_encrypted_values(*keyring, address, before, after, encryption::PlaintextPolicy::allow, deadline);
            }));
   }
   const std::string md5 = md5_hex(request.content);

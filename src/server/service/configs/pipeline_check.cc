@@ -15,13 +15,13 @@
 
 #include "base/error_json.h"
 #include "base/text/text.h"
-#include "documents/keys/changed_keys.h"
-#include "documents/keys/written_keys.h"
+#include "documents/diff/key_diff.h"
+#include "documents/keys/verbatim_keys.h"
 #include "model/audit_action.h"
 #include "model/release_source.h"
 #include "model/rollout.h"
 #include "server/service/configs/errors.h"
-#include "server/service/configs/history_source.h"
+#include "server/service/history/history_source.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
@@ -191,7 +191,7 @@ class PipelineCheck {
  public:
   // `is_reviewed`: people will see the differences before they are published.
   PipelineCheck(const RequestContext& ctx, const HistorySource& history, const state::Queries& queries,
-                const sealing::Keyring* keyring, bool is_reviewed)
+                const encryption::Keyring* keyring, bool is_reviewed)
       : ctx_(ctx),
         caller_(*ctx.caller),
         history_(history),
@@ -351,7 +351,7 @@ class PipelineCheck {
   const identity::Caller& caller_;
   const HistorySource& history_;
   const state::Queries& queries_;
-  const sealing::Keyring* keyring_;
+  const encryption::Keyring* keyring_;
   const bool is_pipeline_, is_reviewed_;
 };
 

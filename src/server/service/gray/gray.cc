@@ -7,18 +7,18 @@
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
 #include "server/service/checks/content_check.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/configs/command_conversion.h"
 #include "server/service/gray/errors.h"
 #include "server/service/gray/gray_guard.h"
 #include "server/service/gray/rollouts.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
-#include "store/sealing/sealed_values_in_text.h"
+#include "store/encryption/inline_values.h"
 #include "store/state/errors.h"
-#include "store/state/refusal.h"
+#include "store/state/outcome_error.h"
 
 namespace cc::service {
 namespace {
@@ -93,7 +93,7 @@ Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestCont
   const auto encrypt = [&, keyring = services.keyring,
                      published = services.view.find(change.address.to_string())](const Deadline& deadline) -> Result<> {
     if (!check_format(format, content)) return {};  // invalid content is refused later
-    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, sealing::PlaintextPolicy::allow, deadline));
+    TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow, deadline));
     TRY(content, reencrypt_known_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
     return {};
   };

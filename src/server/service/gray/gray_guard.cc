@@ -5,8 +5,8 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "model/sealed.h"
-#include "server/notifications/http_and_mail_client.h"
+#include "model/encrypted_content.h"
+#include "server/notifications/outbound_client.h"
 #include "server/notifications/options.h"
 #include "server/service/gray/errors.h"
 #include "server/service/secrets/key_rotation.h"
@@ -66,7 +66,7 @@ Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, 
   return {};
 }
 
-Result<GuardCredentials> decrypt_guard(const sealing::Keyring& keyring, const GraySteps& steps) {
+Result<GuardCredentials> decrypt_guard(const encryption::Keyring& keyring, const GraySteps& steps) {
   const auto decrypted = keyring.decrypt(kGuardEncryptionContext, from_base64url(steps.encrypted_guard).value_or(""));
   if (!decrypted) return fail(errors::GrayGuardNotDecryptable{});
   const std::string& text = decrypted->content;

@@ -7,7 +7,7 @@
 #include "base/result.h"
 #include "model/gray.h"
 #include "server/service/context.h"
-#include "store/sealing/keyring.h"
+#include "store/encryption/keyring.h"
 
 namespace cc::service {
 
@@ -26,6 +26,6 @@ Result<> check_guard_host(std::string_view hosts, const std::string& url);
 Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, const std::string& token, GraySteps& steps);
 
 // corruption if the keyring does not have its key. requires: steps.has_guard()
-Result<GuardCredentials> decrypt_guard(const sealing::Keyring& keyring, const GraySteps& steps);
+Result<GuardCredentials> decrypt_guard(const encryption::Keyring& keyring, const GraySteps& steps);
 
 }  // namespace cc::service

@@ -11,7 +11,7 @@
 #include "base/text/text.h"
 #include "model/gray.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/gray/gray.h"
 #include "store/state/gray/gray_order.h"
 

@@ -9,14 +9,14 @@
 
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/configs/configs.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/content_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 #include "store/proto/command.pb.h"
 #include "store/state/gray/errors.h"
-#include "store/state/gray/share_by_hand.h"
+#include "store/state/gray/manual_share.h"
 
 namespace cc::service {
 namespace {

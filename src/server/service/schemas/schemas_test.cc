@@ -4,12 +4,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "documents/schema/errors.h"
-#include "server/service/checks/validate_only.h"
+#include "server/service/checks/check_config.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
-#include "server/service/configs/history.h"
+#include "server/service/history/history.h"
 #include "server/service/configs/transaction.h"
 #include "server/service/propose.h"
 #include "server/service/test_node.h"

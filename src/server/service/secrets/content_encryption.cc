@@ -1,8 +1,8 @@
 #include "server/service/secrets/content_encryption.h"
 
 #include "base/crypto/crypto.h"
-#include "model/sealed.h"
-#include "server/service/on_worker.h"
+#include "model/encrypted_content.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::service {
@@ -11,12 +11,12 @@ void set_command_warnings(bool secret, const std::vector<lint::Problem>& warning
   if (!secret && !warnings.empty()) out.set_warnings(serialize_warnings(warnings));
 }
 
-void set_command_content(const sealing::Keyring* keyring, const ConfigAddress& address, bool secret, std::string content,
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, bool secret, std::string content,
                  ContentCheckResult check_result, log::PublishConfigs::Item& out) {
   std::optional<std::string> stored;
   if (keyring != nullptr && (secret || keyring->size() > 1)) {  // during a rotation, values get the newest key
     stored = secret ? keyring->encrypt(address.to_string(), content)
-                    : sealing::reencrypt_values(*keyring, address.environment + "/" + address.application, content);
+                    : encryption::reencrypt_values(*keyring, address.environment + "/" + address.application, content);
   }
   if (stored) {
     content = *std::move(stored);
@@ -49,7 +49,7 @@ void mark_same_as_published(const ReleasePtr& published, const ContentCheckResul
     out.set_same_content_revision(published->revision);
 }
 
-void set_command_content(const sealing::Keyring* keyring, const ConfigAddress& address, std::string content, std::string md5,
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, std::string content, std::string md5,
                  log::SaveDraft& out) {
   if (keyring != nullptr) {
     content = keyring->encrypt(address.to_string(), content);
@@ -59,40 +59,40 @@ void set_command_content(const sealing::Keyring* keyring, const ConfigAddress& a
   out.set_md5(std::move(md5));
 }
 
-Result<std::string> reencrypt_known_values(const sealing::Keyring& keyring, const RequestContext& ctx, const Release& before,
-                                   Format format, std::string content, sealing::PlaintextPolicy plaintext_policy,
+Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx, const Release& before,
+                                   Format format, std::string content, encryption::PlaintextPolicy plaintext_policy,
                                    const Deadline& deadline) {
   if (!before.revealed_copy) return content;
-  const sealing::Document old{.format = before.format, .content = before.content.unchecked_bytes()};
-  const sealing::Document updated{.format = format, .content = content};
+  const encryption::Document old{.format = before.format, .content = before.content.unchecked_bytes()};
+  const encryption::Document updated{.format = format, .content = content};
   if (try_reveal(ctx, before.address_text, before.number))
-    return sealing::restore_encrypted_values(keyring, before.address, old, updated, plaintext_policy, deadline);
+    return encryption::restore_encrypted_values(keyring, before.address, old, updated, plaintext_policy, deadline);
   // The caller sees no key of a secret config, and the error would name one.
-  if (plaintext_policy == sealing::PlaintextPolicy::reject && !before.secret)
-    TRYV(sealing::check_no_plaintext_downgrade(before.address, old, updated, deadline));
+  if (plaintext_policy == encryption::PlaintextPolicy::reject && !before.secret)
+    TRYV(encryption::check_no_plaintext_downgrade(before.address, old, updated, deadline));
   return content;
 }
 
-Result<std::string> preserve_encrypted_values(const sealing::Keyring* keyring, const RequestContext& ctx, const ReleasePtr& published,
+Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring, const RequestContext& ctx, const ReleasePtr& published,
                                        const ConfigAddress& address, Format format, std::string content,
-                                       sealing::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
+                                       encryption::PlaintextPolicy plaintext_policy, const Deadline& deadline) {
   if (keyring == nullptr) return content;
   if (published) {
     TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, std::move(content), plaintext_policy, deadline));
     TRYV(check_deadline(deadline));
   }
-  if (sealing::has_encrypted_values(content)) TRYV(sealing::validate_encrypted_values(*keyring, address, format, content));
+  if (encryption::has_encrypted_values(content)) TRYV(encryption::validate_encrypted_values(*keyring, address, format, content));
   return content;
 }
 
 Task<Result<ContentCheckResult>> check_and_encrypt(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
                                             std::string_view name, Format format, std::string& content,
-                                            sealing::PlaintextPolicy plaintext_policy) {
+                                            encryption::PlaintextPolicy plaintext_policy) {
   const ConfigAddress& address = policy.address;
   CO_TRY(ContentCheckResult check_result, co_await check_content_async(services, ctx, policy, format, content, name));
   const view::PackedRelease* const latest = services.view.find_packed(address.to_string());
   if (services.keyring) check_result.base_revision = latest != nullptr ? latest->revision() : 0;
-  if (!services.keyring || !((latest != nullptr && latest->has_encrypted_values()) || sealing::has_encrypted_values(content)))
+  if (!services.keyring || !((latest != nullptr && latest->has_encrypted_values()) || encryption::has_encrypted_values(content)))
     co_return check_result;
   const ReleasePtr published = services.view.find(address.to_string());
   const auto encrypt = [&, keyring = services.keyring](const Deadline& deadline) {
@@ -108,39 +108,39 @@ Task<Result<ContentCheckResult>> check_and_encrypt(ServiceContext& services, con
   co_return check_result;
 }
 
-Result<Draft> reveal_draft(const sealing::Keyring* keyring, const RequestContext& ctx, Draft stored, bool is_config_secret) {
+Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored, bool is_config_secret) {
   stored.secret = stored.secret || is_config_secret;
   if (stored.secret) mark_response_private(ctx);
   if (!stored.secret || ctx.caller->matches_actor(stored.author) || try_reveal(ctx, stored.address, 0))
-    return sealing::decrypt_draft(keyring, std::move(stored));
+    return encryption::decrypt_draft(keyring, std::move(stored));
   mask_draft(stored);
   return stored;
 }
 
-Result<Draft> decrypt_draft_for_validation(const sealing::Keyring* keyring, const RequestContext& ctx, Draft stored,
+Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored,
                                    bool is_config_secret) {
   if ((stored.secret || is_config_secret) && !ctx.caller->matches_actor(stored.author)) begin_secret_validation(ctx, stored.address, 0);
-  return sealing::decrypt_draft(keyring, std::move(stored));
+  return encryption::decrypt_draft(keyring, std::move(stored));
 }
 
-std::optional<std::string> reveal_text(const sealing::Keyring* keyring, const RequestContext& ctx, const StoredText& stored) {
+std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx, const StoredText& stored) {
   if (stored.is_secret) {
     if (!ctx.caller->matches_actor(stored.author) && !try_reveal(ctx, stored.address, stored.release_number)) return std::nullopt;
     mark_response_private(ctx);
   }
   if (!is_encrypted(stored.content)) return std::string(stored.content);
   auto decrypted = keyring != nullptr ? keyring->decrypt(stored.address, stored.content)
-                                   : sealing::Keyring().decrypt(stored.address, stored.content);
+                                   : encryption::Keyring().decrypt(stored.address, stored.content);
   if (decrypted) return std::move(decrypted->content);
   set_decryption_error(ctx, std::move(decrypted).error());
   return std::nullopt;
 }
 
-bool can_decrypt(const sealing::Keyring* keyring, std::string_view address) {
+bool can_decrypt(const encryption::Keyring* keyring, std::string_view address) {
   return keyring == nullptr || keyring->has_data_key(split_address(address).environment);
 }
 
-std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, std::string_view address,
+std::optional<std::string> decrypt_unguarded(const encryption::Keyring* keyring, std::string_view address,
                                              std::string_view content) {
   if (!is_encrypted(content)) return std::string(content);
   if (keyring == nullptr) return std::nullopt;
@@ -148,10 +148,10 @@ std::optional<std::string> decrypt_unguarded(const sealing::Keyring* keyring, st
   return decrypted ? std::optional(std::move(decrypted->content)) : std::nullopt;
 }
 
-void decrypt_credentials(const sealing::Keyring& keyring, state::IdentityData& identity) {
+void decrypt_credentials(const encryption::Keyring& keyring, state::IdentityData& identity) {
   const auto decrypt = [&](const std::string& scope, std::string& bytes) {
     const bool has_key = !bytes.empty() && keyring.has_data_key(scope.substr(0, scope.find('/')));
-    bytes = has_key ? keyring.decrypt(scope, bytes).value_or(sealing::DecryptedContent{}).content : "";
+    bytes = has_key ? keyring.decrypt(scope, bytes).value_or(encryption::DecryptedContent{}).content : "";
   };
   for (User& user : identity.users)
     decrypt(password_encryption_context(user.name), user.password_hash);

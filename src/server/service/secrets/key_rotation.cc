@@ -5,10 +5,10 @@
 #include <vector>
 
 #include "base/crypto/crypto.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "server/archive/archive.h"
 #include "server/service/authorization.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/errors.h"
 #include "store/proto/command.pb.h"
@@ -17,22 +17,22 @@
 namespace cc::service {
 namespace {
 
-std::vector<contract::ObserverKeys> list_observer_keys(const ServiceContext& services, const sealing::Keyring& keyring) {
-  const std::string voter_key = sealing::derive_public_key(services.encryption_key);
+std::vector<contract::ObserverKeys> list_observer_keys(const ServiceContext& services, const encryption::Keyring& keyring) {
+  const std::string voter_key = encryption::derive_public_key(services.encryption_key);
   std::vector<contract::ObserverKeys> result;
   for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
     if (server.membership != consensus::Membership::observer) continue;
     contract::ObserverKeys& entry = result.emplace_back();
     entry.node = server.id;
     entry.has_voter_key = server.encryption_public_key == voter_key;
-    const auto observer = std::ranges::find(keyring.observers(), server.id.text(), &sealing::ObserverGrant::node);
+    const auto observer = std::ranges::find(keyring.observers(), server.id.text(), &encryption::ObserverGrant::node);
     if (observer != keyring.observers().end()) entry.environments = observer->environments;
   }
   return result;
 }
 
 // Blocks.
-Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& services, const sealing::Keyring& keyring,
+Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& services, const encryption::Keyring& keyring,
                                               const Deadline& deadline) {
   const state::Queries queries = services.queries.with_deadline(deadline);
   TRY(const state::StoredKeyring stored, queries.get_keyring());
@@ -66,13 +66,13 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
       status.archive_error = counted.error().message;
   }
   status.key_count = ids.size() / kKeyIdSize;
-  status.uses_current_key = sealing::is_wrapped_only_by(stored.wrapped, services.encryption_key);
+  status.uses_current_key = encryption::is_wrapped_only_by(stored.wrapped, services.encryption_key);
   status.old_keys_retired = status.key_count == 1 && keyring.size() == 1 && !(services.has_retired_keys && services.has_retired_keys());
   return status;
 }
 
 Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContext& services, const RequestContext& ctx) {
-  const sealing::KeyringPtr keyring = services.keyring;
+  const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return contract::EncryptionStatus{};
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // The rest of the time is for the answer, if the archive is too large to be counted.
@@ -85,12 +85,12 @@ Task<Result<contract::EncryptionStatus>> compute_encryption_status(ServiceContex
 }
 
 // Those that could not decrypt a keyring that only this node's encryption key wraps.
-std::vector<std::string> nodes_with_other_key(const ServiceContext& services, const sealing::Keyring& keyring) {
-  const std::string local_key = sealing::derive_public_key(services.encryption_key);
+std::vector<std::string> nodes_with_other_key(const ServiceContext& services, const encryption::Keyring& keyring) {
+  const std::string local_key = encryption::derive_public_key(services.encryption_key);
   std::vector<std::string> nodes;
   for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
     const bool has_part = server.membership == consensus::Membership::observer &&
-                          std::ranges::count(keyring.observers(), server.id.text(), &sealing::ObserverGrant::node) != 0;
+                          std::ranges::count(keyring.observers(), server.id.text(), &encryption::ObserverGrant::node) != 0;
     if (!has_part && server.encryption_public_key != local_key) nodes.push_back(server.id.text());
   }
   return nodes;
@@ -112,12 +112,12 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
   CO_TRY(const state::StoredKeyring stored,
          co_await query_state(services, ctx, WorkKind::query,
                               [](const state::Queries& queries) { return queries.get_keyring(); }));
-  const sealing::KeyringPtr keyring = services.keyring;
+  const encryption::KeyringPtr keyring = services.keyring;
   if (!keyring) co_return fail(encryption_not_ready_error());
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // An older keyring than the stored one would lose a key. For a newer one, the log refuses the command.
   if (!keyring_key_ids(stored.wrapped).ends_with(keyring->latest_key_id())) co_return fail(errors::KeyringChangedMeanwhile{});
-  if (keyring->size() >= sealing::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->size()});
+  if (keyring->size() >= encryption::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->size()});
   if (const auto others = nodes_with_other_key(services, *keyring); !others.empty())
     co_return fail(errors::RotationNodesNotReady{.nodes = others});
   log::Command command;

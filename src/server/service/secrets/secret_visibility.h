@@ -1,4 +1,4 @@
-// What callers get in place of secrets. A secret content requires the permission `reveal_or_deny` (open_secrets.h). Other
+// What callers get in place of secrets. A secret content requires the permission `reveal_or_deny` (secret_access.h). Other
 // callers get kMask, without checksums and size, since these reveal short secrets. Anonymous callers get nothing.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "server/service/context.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::service {
 

@@ -2,12 +2,12 @@
 
 #include <gmock/gmock.h>
 
-#include "server/service/cluster/audit_queries.h"
+#include "server/service/audit/audit_queries.h"
 #include "server/service/configs/compare.h"
 #include "server/service/configs/configs.h"
 #include "server/service/configs/drafts.h"
-#include "server/service/configs/history.h"
-#include "server/service/configs/revisions.h"
+#include "server/service/history/history.h"
+#include "server/service/history/revisions.h"
 #include "server/service/test_node.h"
 
 namespace cc::service {

@@ -6,12 +6,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "model/name_check.h"
+#include "model/name_validation.h"
 #include "server/notifications/delivery_attempt.h"
 #include "server/notifications/events.h"
 #include "server/service/admin_helpers.h"
 #include "server/service/authorization.h"
-#include "server/service/on_worker.h"
+#include "server/service/run_on_worker.h"
 #include "server/service/propose.h"
 #include "server/service/secrets/key_rotation.h"
 #include "server/service/subscriptions/errors.h"
@@ -37,7 +37,7 @@ Result<> authorize_subscription(ServiceContext& services, const RequestContext& 
   return fail(errors::SubscriptionScopeNotManaged{.scope = subscription_scope(subscription).to_string()});
 }
 
-contract::SubscriptionResponse describe_subscription(const sealing::Keyring* keyring, const Subscription& subscription) {
+contract::SubscriptionResponse describe_subscription(const encryption::Keyring* keyring, const Subscription& subscription) {
   const auto receiver = notifications::decrypt_receiver(keyring, subscription);
   return {.name = subscription.name,
           .environment = subscription.environment,
@@ -121,7 +121,7 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services, const
   return plan;
 }
 
-log::Command make_subscription_command(const sealing::Keyring& keyring, const SubscriptionPlan& plan) {
+log::Command make_subscription_command(const encryption::Keyring& keyring, const SubscriptionPlan& plan) {
   const Subscription& subscription = plan.subscription;
   log::Command command;
   auto& payload = *command.mutable_put_subscription();

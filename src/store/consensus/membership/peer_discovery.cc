@@ -8,7 +8,7 @@
 #include "store/consensus/logger.h"
 #include "store/consensus/membership/bootstrap.h"
 #include "store/consensus/membership/errors.h"
-#include "store/consensus/membership/survivors.h"
+#include "store/consensus/membership/quorum_loss.h"
 
 namespace cc::consensus {
 

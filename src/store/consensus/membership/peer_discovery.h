@@ -11,8 +11,8 @@
 
 #include "base/clock.h"
 #include "store/consensus/log.h"
-#include "store/consensus/membership/duplicate_restores.h"
-#include "store/consensus/membership/rejections.h"
+#include "store/consensus/membership/restore_registry.h"
+#include "store/consensus/membership/rejection_tracker.h"
 #include "store/consensus/raft_node.h"
 #include "store/consensus/transport/network.h"
 

@@ -1,5 +1,5 @@
 # The simulation of clusters. See README.md.
-set(files cluster.cc disk.cc half_failures.cc history.cc node.cc simulation.cc)
+set(files cluster.cc disk.cc partial_failures.cc history.cc node.cc simulation.cc)
 list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 cc_together(files simulation)
 add_library(cc_simulation STATIC ${files})

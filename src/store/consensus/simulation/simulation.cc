@@ -9,7 +9,7 @@
 #include "base/crypto/crypto.h"
 #include "store/consensus/raft_entry.h"
 #include "store/consensus/simulation/cluster.h"
-#include "store/consensus/simulation/half_failures.h"
+#include "store/consensus/simulation/partial_failures.h"
 
 namespace cc::consensus::simulation {
 namespace {
@@ -152,7 +152,7 @@ void FaultSchedule::inject_fault() {
   }
 }
 
-// The faults of half_failures.h, together with all others. Then nothing is expected of them but safety.
+// The faults of partial_failures.h, together with all others. Then nothing is expected of them but safety.
 void FaultSchedule::inject_partial_failure(Node& node) {
   switch (world_.random(5)) {
     case 0:

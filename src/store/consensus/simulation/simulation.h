@@ -18,7 +18,7 @@ struct Scenario {
   bool only_observers = false;    // nodes that join get no vote
   bool state_loss = false;   // of all nodes but one at once, and there are no copies
   bool late_transfers = false;    // a node is asked to lead, and gets that message while it installs a snapshot
-  bool partial_failures = false;     // instead of all other faults, one at a time: see half_failures.h
+  bool partial_failures = false;     // instead of all other faults, one at a time: see partial_failures.h
 };
 
 // Returns the violated guarantee. Nothing: the nodes agreed all the time, and made progress after the faults ended.

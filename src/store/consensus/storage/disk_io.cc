@@ -13,7 +13,7 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 
 namespace cc::consensus {
 namespace {

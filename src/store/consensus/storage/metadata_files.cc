@@ -11,7 +11,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 #include "store/consensus/storage/disk_errors.h"
 #include "store/consensus/storage/errors.h"
 

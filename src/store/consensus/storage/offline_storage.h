@@ -10,7 +10,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "store/consensus/log.h"
-#include "store/consensus/storage/log_files.h"
+#include "store/consensus/storage/file_log_storage.h"
 
 namespace cc::consensus {
 

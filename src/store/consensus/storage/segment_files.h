@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "base/system/descriptor.h"
+#include "base/system/unique_fd.h"
 #include "base/system/file.h"
 #include "store/consensus/storage/entry.h"
 

@@ -124,7 +124,7 @@ struct NetworkOptions {
   // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
   SynchronizedClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
-  Path addresses_file{};        // see known_addresses.h; empty: none
+  Path addresses_file{};        // see peer_address_cache.h; empty: none
   // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of failing.
   bool allow_wildcard_fallback = false;
 };

@@ -1,6 +1,6 @@
 // Tests nodes whose names DNS does not know, as after a change of their addresses.
 #include "store/consensus/transport/dialer.h"
-#include "store/consensus/transport/known_addresses.h"
+#include "store/consensus/transport/peer_address_cache.h"
 #include "store/consensus/transport/network_fixture.h"
 
 namespace cc::consensus {

@@ -10,7 +10,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/async/task.h"
-#include "store/consensus/group_clock.h"
+#include "store/consensus/synchronized_clock.h"
 #include "store/consensus/transport/secure_channel.h"
 #include "store/consensus/transport/send_queues.h"
 

@@ -22,7 +22,7 @@
 #include "store/consensus/transport/dialer.h"
 #include "store/consensus/transport/errors.h"
 #include "store/consensus/transport/network.h"
-#include "store/consensus/transport/peer_connections.h"
+#include "store/consensus/transport/peer_connection_manager.h"
 #include "store/consensus/transport/send_queues.h"
 #include "store/consensus/transport/snapshot_transfer.h"
 #include "store/consensus/transport/unauthenticated_connections.h"

@@ -10,8 +10,8 @@
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/errors.h"
-#include "store/state/refusal.h"
-#include "store/state/sqlite/timeline.h"
+#include "store/state/outcome_error.h"
+#include "store/state/restore/timeline.h"
 
 namespace cc::state {
 namespace {

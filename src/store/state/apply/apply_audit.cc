@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/audit_shares.h"
+#include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/observer_commands.h"
+#include "store/state/commands/observer_commands.h"
 
 namespace cc::state {
 namespace {

@@ -11,9 +11,9 @@
 
 #include "base/text/text.h"
 #include "model/workload_rule.h"
-#include "store/state/apply/audit_shares.h"
+#include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/observer_commands.h"
+#include "store/state/commands/observer_commands.h"
 #include "store/state/errors.h"
 
 namespace cc::state {

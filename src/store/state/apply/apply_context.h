@@ -86,7 +86,7 @@ class ApplyContext {
   void audit_change(AuditAction action, const std::string& target, const std::string& before, const std::string& after);
   void audit_unchanged();  // the command was successful, but changed nothing
   void audit_rejection(const Error& error);
-  // Of something that changed nothing; assigns its id. `bucket`: see audit_shares.h.
+  // Of something that changed nothing; assigns its id. `bucket`: see audit_quotas.h.
   void audit_attempt(const AuditRecord& record, const std::string& bucket);
   AuditRecord make_audit_record() const;  // of this command, with the action and the target of set_action()
 

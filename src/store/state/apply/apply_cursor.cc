@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/schemas/schema_rows.h"
-#include "store/state/sqlite/timeline.h"
+#include "store/state/restore/timeline.h"
 
 namespace cc::state {
 

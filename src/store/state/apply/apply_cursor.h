@@ -6,10 +6,10 @@
 #include <set>
 #include <string>
 
-#include "store/state/apply/audit_shares.h"
+#include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/change_rules.h"
-#include "store/state/apply/idempotency_keys.h"
-#include "store/state/apply/latest_releases.h"
+#include "store/state/apply/idempotency_store.h"
+#include "store/state/apply/latest_release_cache.h"
 #include "store/state/feed/archive_progress.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state.h"

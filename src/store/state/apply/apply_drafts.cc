@@ -4,9 +4,9 @@
 #include "model/errors.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/conflicts.h"
-#include "store/state/apply/draft_rows.h"
+#include "store/state/tables/draft_rows.h"
 #include "store/state/apply/errors.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/errors.h"
 
 namespace cc::state {

@@ -1,4 +1,4 @@
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {

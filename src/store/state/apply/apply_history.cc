@@ -4,9 +4,9 @@
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/change_log.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/cluster_clock.h"
-#include "store/state/forgotten.h"
+#include "store/state/purge_watermark.h"
 
 namespace cc::state {
 namespace {

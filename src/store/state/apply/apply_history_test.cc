@@ -1,4 +1,4 @@
-#include "store/state/feed/projection_feed.h"
+#include "store/state/feed/change_feed.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {

@@ -3,17 +3,17 @@
 #include <set>
 
 #include "model/roles.h"
-#include "model/scope_phrase.h"
+#include "model/scope_message.h"
 #include "model/workload_rule.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/audit_shares.h"
+#include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/dependents.h"
 #include "store/state/apply/errors.h"
-#include "store/state/apply/grant_change.h"
+#include "store/state/commands/grant_change.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"
-#include "store/state/record_table.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::state {
 namespace {

@@ -1,8 +1,8 @@
 // Stores the keyring, replaces the ciphertexts of its older keys, and checks that secrets are encrypted.
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/encrypted_items.h"
+#include "store/state/tables/encrypted_items.h"
 #include "store/state/apply/errors.h"
 
 namespace cc::state {

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {

@@ -12,7 +12,7 @@
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/mapping_rows.h"
+#include "store/state/tables/mapping_rows.h"
 
 namespace cc::state {
 namespace {

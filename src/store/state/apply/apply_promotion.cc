@@ -7,7 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/draft_rows.h"
+#include "store/state/tables/draft_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/errors.h"

@@ -3,16 +3,16 @@
 #include <set>
 
 #include "model/errors.h"
-#include "model/scope_phrase.h"
+#include "model/scope_message.h"
 #include "model/team.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/dependents.h"
-#include "store/state/apply/environment_rows.h"
+#include "store/state/tables/environment_rows.h"
 #include "store/state/apply/errors.h"
-#include "store/state/apply/grant_change.h"
+#include "store/state/commands/grant_change.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/errors.h"
-#include "store/state/queries/read_teams.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 namespace {

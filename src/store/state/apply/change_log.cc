@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {

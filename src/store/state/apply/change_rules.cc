@@ -8,10 +8,10 @@
 #include "model/team.h"
 #include "model/weakened_rules.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/environment_rows.h"
+#include "store/state/tables/environment_rows.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/queries/read_teams.h"
+#include "store/state/tables/team_rows.h"
 
 namespace cc::state {
 namespace {

@@ -5,7 +5,7 @@
 #include "base/text/text.h"
 #include "store/state/apply/errors.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 
 namespace cc::state {
 namespace {

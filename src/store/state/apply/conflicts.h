@@ -7,7 +7,7 @@
 #include "base/result.h"
 #include "model/types.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/latest_releases.h"
+#include "store/state/apply/latest_release_cache.h"
 
 namespace cc::state {
 

@@ -9,10 +9,10 @@
 #include <fmt/format.h>
 
 #include "store/state/change_requests/change_request_rows.h"
-#include "store/state/queries/read_grants.h"
-#include "store/state/queries/read_teams.h"
-#include "store/state/sqlite/columns.h"
-#include "store/state/subscriptions/read_subscriptions.h"
+#include "store/state/tables/grant_rows.h"
+#include "store/state/tables/team_rows.h"
+#include "store/state/sqlite/table_statements.h"
+#include "store/state/subscriptions/subscription_rows.h"
 
 namespace cc::state {
 namespace {

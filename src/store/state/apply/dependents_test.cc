@@ -1,7 +1,7 @@
 #include <string>
 #include <vector>
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/change_requests/change_request_fixture.h"
 
 namespace cc::state {

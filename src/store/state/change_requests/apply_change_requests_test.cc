@@ -1,6 +1,6 @@
-#include "base/test_errors.h"
+#include "base/error_matchers.h"
 #include "store/state/change_requests/change_request_fixture.h"
-#include "store/state/sqlite/restore.h"
+#include "store/state/restore/restore.h"
 
 namespace cc::state {
 namespace {

@@ -8,10 +8,10 @@
 #include "model/roles.h"
 #include "model/team.h"
 #include "store/state/apply/change_rules.h"
-#include "store/state/apply/environment_rows.h"
-#include "store/state/queries/read_grants.h"
-#include "store/state/queries/read_teams.h"
-#include "store/state/record_table.h"
+#include "store/state/tables/environment_rows.h"
+#include "store/state/tables/grant_rows.h"
+#include "store/state/tables/team_rows.h"
+#include "store/state/tables/record_table.h"
 
 namespace cc::state {
 namespace {

@@ -1,6 +1,6 @@
 // li may publish, but cannot see secret contents. Results must not tell whether li has guessed one.
 #include "model/gray.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/change_requests/change_request_fixture.h"
 
 namespace cc::state {

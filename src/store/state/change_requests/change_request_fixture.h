@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "model/change_request.h"
-#include "store/state/apply/freezes.h"
+#include "store/state/commands/freeze_codec.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {

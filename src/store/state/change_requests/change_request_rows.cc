@@ -6,7 +6,7 @@
 #include <sqlite3.h>
 
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 
 namespace cc::state {

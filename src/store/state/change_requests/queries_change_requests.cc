@@ -6,7 +6,7 @@
 
 #include <fmt/format.h>
 
-#include "store/state/apply/environment_rows.h"
+#include "store/state/tables/environment_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"

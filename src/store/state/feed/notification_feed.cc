@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
-#include "store/state/queries/read_audit.h"
+#include "store/state/tables/audit_columns.h"
 #include "store/state/sqlite/reader_pool.h"
-#include "store/state/subscriptions/read_subscriptions.h"
+#include "store/state/subscriptions/subscription_rows.h"
 
 namespace cc::state {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/audit_shares.h"
+#include "store/state/apply/audit_quotas.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/conflicts.h"

@@ -1,7 +1,7 @@
 // Tests gray releases in the state: the changes for the views, and what ends gray releases.
 #include "model/gray.h"
 #include "store/state/sqlite/inspect_file.h"
-#include "store/state/sqlite/restore.h"
+#include "store/state/restore/restore.h"
 #include "store/state/state_fixture.h"
 
 namespace cc::state {

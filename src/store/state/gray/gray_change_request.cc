@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_rows.h"

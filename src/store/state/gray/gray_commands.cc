@@ -6,7 +6,7 @@
 
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/errors.h"

@@ -9,7 +9,7 @@
 #include "model/gray.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/latest_releases.h"
+#include "store/state/apply/latest_release_cache.h"
 #include "store/state/gray/gray_rows.h"
 
 namespace cc::state {

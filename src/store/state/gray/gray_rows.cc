@@ -9,7 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_periods.h"

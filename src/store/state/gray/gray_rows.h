@@ -11,7 +11,7 @@
 #include "model/gray.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/gray/gray_order.h"
-#include "store/state/sqlite/columns.h"
+#include "store/state/sqlite/table_statements.h"
 
 namespace cc::state {
 

@@ -6,12 +6,12 @@
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/change_rules.h"
 #include "store/state/apply/json_text.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/approvals.h"
 #include "store/state/gray/errors.h"
 #include "store/state/gray/gray_change_request.h"
 #include "store/state/gray/gray_periods.h"
-#include "store/state/gray/share_by_hand.h"
+#include "store/state/gray/manual_share.h"
 
 namespace cc::state {
 namespace {

@@ -14,8 +14,8 @@
 #include "model/gray.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/latest_releases.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/apply/latest_release_cache.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/gray/gray_rows.h"
 
@@ -31,7 +31,7 @@ struct PlannedRelease {
   bool has_same_text = false;                          // as `before`, even if it is encrypted in another way
   bool has_no_instances = false;                       // by a whole list
   std::vector<Revision> abandon_gray_revisions{};                    // log::PublishConfigs::Item::abandon_gray
-  const log::PublishConfigs::Item* imported = nullptr;  // if it has an origin: apply/imported_rows.h
+  const log::PublishConfigs::Item* imported = nullptr;  // if it has an origin: apply/imported_history.h
   std::optional<Authorship> authorship{};
 
   // Set by RolloutGate::plan().

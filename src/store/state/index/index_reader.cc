@@ -7,7 +7,7 @@
 #include <sqlite3.h>
 
 #include "base/crypto/crypto.h"
-#include "store/state/queries/read_audit.h"
+#include "store/state/tables/audit_columns.h"
 #include "store/state/sqlite/database.h"
 
 namespace cc::state {

@@ -12,10 +12,10 @@
 
 #include <fmt/format.h>
 
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/index/index_reader.h"
-#include "store/state/queries/read_audit.h"
-#include "store/state/sqlite/damage_watch.h"
+#include "store/state/tables/audit_columns.h"
+#include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/reader_pool.h"
 
 namespace cc::state {

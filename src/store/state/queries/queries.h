@@ -16,7 +16,7 @@
 #include "base/async/deadline.h"
 #include "base/result.h"
 #include "base/system/file.h"
-#include "documents/keys/text_search.h"
+#include "documents/search/text_search.h"
 #include "model/audit_filter.h"
 #include "model/change_rules.h"
 #include "model/gray.h"
@@ -28,8 +28,8 @@
 #include "model/subscription.h"
 #include "model/types.h"
 #include "store/state/feed/archive_progress.h"
-#include "store/state/forgotten.h"
-#include "store/state/queries/login_address.h"
+#include "store/state/purge_watermark.h"
+#include "store/state/queries/login_record.h"
 
 namespace cc {
 struct ChangeRequest;
@@ -134,7 +134,7 @@ class Queries {
 
   // A search in contents reads a limited amount, so its page can end early: Page::remaining.
   Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visible) const;
-  // Newest first, with numbers (store/state/feed/projection_feed.h) greater than `after_id`. not_found when the
+  // Newest first, with numbers (store/state/feed/change_feed.h) greater than `after_id`. not_found when the
   // config never existed.
   Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page, std::uint64_t after_id = 0) const;
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
@@ -198,7 +198,7 @@ class Queries {
   // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
   Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visible) const;
 
-  // See apply/mapping_rows.h. The latest kMaxMappings, oldest first.
+  // See tables/mapping_rows.h. The latest kMaxMappings, oldest first.
   Result<std::vector<MappingChange>> list_mapping_changes() const;
   // What the restore with this revision has restored; zeros if it is none.
   struct RestoredBackup {

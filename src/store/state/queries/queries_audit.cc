@@ -3,7 +3,7 @@
 
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
-#include "store/state/queries/read_audit.h"
+#include "store/state/tables/audit_columns.h"
 
 namespace cc::state {
 

@@ -5,16 +5,16 @@
 #include "base/crypto/crypto.h"
 #include "model/errors.h"
 #include "model/migration.h"
-#include "model/sealed.h"
-#include "store/state/apply/draft_rows.h"
-#include "store/state/apply/encrypted_items.h"
-#include "store/state/apply/release_rows.h"
+#include "model/encrypted_content.h"
+#include "store/state/tables/draft_rows.h"
+#include "store/state/tables/encrypted_items.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/errors.h"
-#include "store/state/queries/key_range.h"
+#include "store/state/queries/address_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
-#include "store/state/sqlite/startup_load.h"
+#include "store/state/tables/identity_rows.h"
 
 namespace cc::state {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <fmt/format.h>
 
-#include "store/state/apply/environment_rows.h"
+#include "store/state/tables/environment_rows.h"
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/sqlite/checksum.h"
-#include "store/state/sqlite/columns.h"
+#include "store/state/sqlite/table_statements.h"
 
 namespace cc::state {
 namespace {

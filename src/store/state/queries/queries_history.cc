@@ -4,7 +4,7 @@
 
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/apply_cursor.h"
-#include "store/state/apply/mapping_rows.h"
+#include "store/state/tables/mapping_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
 #include "store/state/queries/queries_impl.h"

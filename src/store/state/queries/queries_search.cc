@@ -4,9 +4,9 @@
 #include <map>
 
 #include "documents/formats/format.h"
-#include "documents/keys/plain_secrets.h"
-#include "store/state/apply/release_rows.h"
-#include "store/state/queries/key_range.h"
+#include "documents/search/plaintext_secrets.h"
+#include "store/state/tables/release_rows.h"
+#include "store/state/queries/address_range.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
 #include "store/state/sqlite/errors.h"

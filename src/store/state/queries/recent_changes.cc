@@ -4,7 +4,7 @@
 #include <limits>
 #include <map>
 
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/gray/gray_periods.h"
 #include "store/state/index/index_reader.h"
 #include "store/state/queries/page.h"

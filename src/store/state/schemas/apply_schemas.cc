@@ -8,7 +8,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
-#include "documents/keys/config_name_pattern.h"
+#include "documents/search/address_pattern.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/errors.h"
 #include "store/state/schemas/errors.h"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/shared_list.h"
+#include "base/shared_sorted_list.h"
 #include "model/types.h"
 
 namespace cc::state {
@@ -15,7 +15,7 @@ namespace cc::state {
 class Database;
 
 struct Schema {
-  std::string pattern;  // pattern of config addresses: documents/keys/config_name_pattern.h
+  std::string pattern;  // pattern of config addresses: documents/search/address_pattern.h
   std::string content, author;
   Revision revision = 0;
   Timestamp time{};

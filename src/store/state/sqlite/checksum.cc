@@ -9,8 +9,8 @@
 #include "base/check.h"
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
-#include "store/state/apply/compressed_contents.h"
-#include "store/state/refusal.h"
+#include "store/state/tables/compressed_contents.h"
+#include "store/state/outcome_error.h"
 
 namespace cc::state {
 namespace {

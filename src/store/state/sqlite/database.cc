@@ -15,7 +15,7 @@ constexpr int kBusyTimeoutMs = 5000;
 // this file lacks. So synchronous=NORMAL is enough in WAL mode: it never damages the file, and a power failure can only
 // remove the newest commits since the last checkpoint.
 constexpr auto kWriterPragmas =
-    "PRAGMA synchronous = NORMAL;"  // checkpoints: store/state/sqlite/checkpoints.h
+    "PRAGMA synchronous = NORMAL;"  // checkpoints: store/state/sqlite/checkpointer.h
     "PRAGMA journal_size_limit = 67108864; PRAGMA cache_size = -16000; PRAGMA secure_delete = FAST;";
 constexpr auto kReaderPragmas = "PRAGMA query_only = ON; PRAGMA cache_size = -2000;";
 constexpr auto kPragmas = "PRAGMA temp_store = MEMORY; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;";

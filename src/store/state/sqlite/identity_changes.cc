@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include "store/state/sqlite/startup_load.h"
+#include "store/state/tables/identity_rows.h"
 
 namespace cc::state {
 namespace {

@@ -4,10 +4,10 @@
 
 #include "base/async/check_stop.h"
 #include "base/system/thread_priority.h"
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/apply/apply_cursor.h"
-#include "store/state/apply/encrypted_items.h"
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/encrypted_items.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"

@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "base/system/file.h"
-#include "store/state/sqlite/timeline.h"
+#include "store/state/restore/timeline.h"
 #include "store/state/state.h"
 
 namespace cc::state {
@@ -33,7 +33,7 @@ Result<Timeline> read_file_timeline(const Path& file);
 // schema of this version. corruption names the damage; unavailable once `stop` is requested.
 Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop = {});
 
-// The keyring that encrypts the contents of secret configs (store/sealing/keyring.h); empty after
+// The keyring that encrypts the contents of secret configs (store/encryption/keyring.h); empty after
 // drop_unused_keyring().
 Result<std::string> read_file_keyring(const Path& file);
 

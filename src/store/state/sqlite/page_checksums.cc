@@ -11,8 +11,8 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
-#include "store/state/mix.h"
-#include "store/state/sqlite/damage_watch.h"
+#include "store/state/hash_mix.h"
+#include "store/state/sqlite/corruption_listener.h"
 
 namespace cc::state {
 namespace {

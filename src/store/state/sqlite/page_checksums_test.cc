@@ -8,7 +8,7 @@
 
 #include <sqlite3.h>
 
-#include "store/state/sqlite/damage_watch.h"
+#include "store/state/sqlite/corruption_listener.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/state_fixture.h"
 

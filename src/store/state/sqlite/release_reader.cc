@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "store/state/apply/release_rows.h"
+#include "store/state/tables/release_rows.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/sqlite/reader_pool.h"
 

@@ -1,12 +1,12 @@
 // Subscriptions to notifications, and their progress.
 #include <fmt/format.h>
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/apply/apply_context.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/errors.h"
 #include "store/state/subscriptions/errors.h"
-#include "store/state/subscriptions/read_subscriptions.h"
+#include "store/state/subscriptions/subscription_rows.h"
 
 namespace cc::state {
 namespace {

@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <string>
 
-#include "model/sealed.h"
+#include "model/encrypted_content.h"
 #include "store/state/feed/notification_feed.h"
 #include "store/state/state_fixture.h"
 

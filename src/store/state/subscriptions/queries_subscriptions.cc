@@ -4,7 +4,7 @@
 #include "store/state/errors.h"
 #include "store/state/queries/page.h"
 #include "store/state/queries/queries_impl.h"
-#include "store/state/subscriptions/read_subscriptions.h"
+#include "store/state/subscriptions/subscription_rows.h"
 
 namespace cc::state {
 namespace {

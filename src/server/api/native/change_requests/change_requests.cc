@@ -9,7 +9,7 @@
 #include "server/api/native/gray/targeting.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/configs/rollback.h"
+#include "server/service/history/rollback.h"
 #include "store/state/errors.h"
 
 namespace cc::api::native {

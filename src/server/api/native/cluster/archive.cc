@@ -1,4 +1,4 @@
-#include "server/service/cluster/archive.h"
+#include "server/service/storage/archive.h"
 
 #include "contract/cluster/projections.h"
 #include "server/api/native/handler.h"

@@ -3,8 +3,8 @@
 #include "server/api/native/cluster/errors.h"
 #include "server/api/native/routes.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/backup_list.h"
-#include "server/service/on_worker.h"
+#include "server/service/storage/backup_catalog.h"
+#include "server/service/run_on_worker.h"
 
 namespace cc::api::native {
 namespace {

@@ -1,4 +1,4 @@
-#include "server/service/cluster/edge.h"
+#include "server/service/storage/edge_copy.h"
 
 #include "contract/cluster/projections.h"
 #include "server/api/native/routes.h"

@@ -10,7 +10,7 @@
 #include "server/api/native/cluster/errors.h"
 #include "server/api/native/routes.h"
 #include "server/service/authorization.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 
 namespace cc::api::native {
 namespace {

@@ -1,5 +1,5 @@
 #include "server/api/native/routes.h"
-#include "server/service/checks/validate_only.h"
+#include "server/service/checks/check_config.h"
 
 namespace cc::api::native {
 

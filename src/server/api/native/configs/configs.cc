@@ -6,15 +6,15 @@
 #include "contract/configs/configs.h"
 #include "net/http/message/dictionary.h"
 #include "server/api/native/body_check.h"
-#include "server/api/native/configs/difference.h"
+#include "server/api/native/configs/delta.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/configs/history.h"
+#include "server/service/history/history.h"
 #include "server/service/gray/gray.h"
-#include "server/service/secrets/seal_value.h"
+#include "server/service/secrets/value_encryption.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::native {

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "base/system/zip.h"
-#include "base/test_errors.h"
+#include "base/zip.h"
+#include "base/error_matchers.h"
 #include "server/api/native/test_api.h"
 
 namespace cc::api::native {

@@ -1,10 +1,10 @@
 // Where a value comes from, and who changed it.
-#include "server/service/configs/explain.h"
+#include "server/service/history/explain.h"
 
 #include "contract/configs/explain.h"
 #include "server/api/apollo/inspect.h"
 #include "server/api/native/routes.h"
-#include "server/service/configs/blame.h"
+#include "server/service/history/blame.h"
 
 namespace cc::api::native {
 namespace {

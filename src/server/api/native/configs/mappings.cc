@@ -1,4 +1,4 @@
-#include "server/service/configs/mappings.h"
+#include "server/service/scopes/mappings.h"
 
 #include <string>
 #include <utility>

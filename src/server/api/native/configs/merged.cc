@@ -2,14 +2,14 @@
 #include <utility>
 
 #include "contract/configs/configs.h"
-#include "documents/keys/merged_document.h"
+#include "documents/merge/merged_document.h"
 #include "server/api/authentication.h"
 #include "server/api/native/errors.h"
 #include "server/api/native/handler.h"
 #include "server/api/native/routes.h"
-#include "server/api/shared_response.h"
-#include "server/service/configs/property_sources.h"
-#include "server/service/response_work.h"
+#include "server/api/cached_response.h"
+#include "server/service/reads/property_sources.h"
+#include "server/service/response_queue.h"
 
 namespace cc::api::native {
 namespace {

@@ -1,9 +1,9 @@
-#include "server/service/configs/promote.h"
+#include "server/service/promotion/promote.h"
 
 #include <utility>
 
 #include "server/api/native/routes.h"
-#include "server/service/configs/environment_keys.h"
+#include "server/service/promotion/environment_keys.h"
 
 namespace cc::api::native {
 namespace {

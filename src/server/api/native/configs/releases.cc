@@ -10,9 +10,9 @@
 #include "server/api/native/configs/errors.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/configs/history.h"
-#include "server/service/on_worker.h"
-#include "server/service/secrets/open_secrets.h"
+#include "server/service/history/history.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_access.h"
 
 namespace cc::api::native {
 namespace {

@@ -1,4 +1,4 @@
-#include "server/service/configs/revisions.h"
+#include "server/service/history/revisions.h"
 
 #include <functional>
 #include <utility>
@@ -9,8 +9,8 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/service/access/login.h"
-#include "server/service/configs/recent_changes.h"
-#include "server/service/configs/rollback.h"
+#include "server/service/history/recent_changes.h"
+#include "server/service/history/rollback.h"
 
 namespace cc::api::native {
 namespace {

@@ -1,5 +1,5 @@
 // The one request of client libraries: docs/reference/client-protocol.md.
-#include "server/service/configs/snapshot.h"
+#include "server/service/reads/snapshot.h"
 
 #include <algorithm>
 #include <utility>
@@ -9,10 +9,10 @@
 #include "server/api/native/long_poll.h"
 #include "server/api/native/routes.h"
 #include "server/api/session_cookie.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 #include "server/service/cluster/errors.h"
-#include "server/service/cluster/settled.h"
-#include "server/service/response_work.h"
+#include "server/service/cluster/propagation.h"
+#include "server/service/response_queue.h"
 
 namespace cc::api::native {
 namespace {

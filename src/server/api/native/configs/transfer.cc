@@ -6,9 +6,9 @@
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
 #include "server/api/request_fingerprint.h"
-#include "server/service/configs/export.h"
-#include "server/service/configs/import.h"
-#include "server/service/configs/migration.h"
+#include "server/service/transfer/export.h"
+#include "server/service/transfer/import.h"
+#include "server/service/transfer/migration.h"
 
 namespace cc::api::native {
 namespace {

@@ -9,7 +9,7 @@
 #include "server/api/native/long_poll.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/api/shared_response.h"
+#include "server/api/cached_response.h"
 #include "server/service/secrets/secret_visibility.h"
 
 namespace cc::api::native {

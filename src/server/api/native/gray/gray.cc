@@ -9,7 +9,7 @@
 #include "server/api/native/gray/targeting.h"
 #include "server/api/native/responses.h"
 #include "server/api/native/routes.h"
-#include "server/service/cluster/cluster_instances.h"
+#include "server/service/instances/instance_queries.h"
 #include "server/service/gray/gray_preview.h"
 
 namespace cc::api::native {

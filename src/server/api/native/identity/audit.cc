@@ -5,7 +5,7 @@
 #include "base/error_json.h"
 #include "server/api/native/identity/errors.h"
 #include "server/api/native/routes.h"
-#include "server/service/cluster/audit_queries.h"
+#include "server/service/audit/audit_queries.h"
 
 namespace cc::api::native {
 namespace {

@@ -1,0 +1,189 @@
+#include "agent/agent.h"
+
+#include <system_error>
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include "base/clock.h"
+#include "agent/config_watcher.h"
+#include "agent/kubernetes/kubernetes_client.h"
+#include "agent/kubernetes/object_reconciler.h"
+#include "agent/logger.h"
+#include "agent/file_manager.h"
+#include "agent/output_tracker.h"
+#include "agent/status_reporter.h"
+
+namespace cc::agent {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kInitialRetryDelay{1'000};
+constexpr milliseconds kMaxRetryDelay{60'000};
+constexpr milliseconds kNoTimeout{-1};
+constexpr milliseconds kSignalTargetPollInterval{500};
+
+// The pauses between the attempts at work that fails.
+class RetryBackoff {
+ public:
+  milliseconds next() { return std::exchange(delay_, std::min(delay_ * 2, kMaxRetryDelay)); }
+  void reset() { delay_ = kInitialRetryDelay; }
+
+ private:
+  milliseconds delay_ = kInitialRetryDelay;
+};
+
+// All that the agent writes. The settings and the reporter must outlive this. `once`: nothing is retried, and nothing
+// is watched after it was applied.
+class OutputManager {
+ public:
+  OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool once)
+      : settings_(settings),
+        reporter_(reporter),
+        once_(once),
+        files_(settings, std::move(marker_dir)),
+        objects_(settings, once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
+        ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
+
+  // Makes all work due.
+  void set_configs(ConfigSet configs) {
+    configs_ = std::move(configs);
+    files_backoff_.reset();
+    objects_backoff_.reset();
+    files_due_ = objects_due_ = steady_now();
+    has_new_configs_ = true;
+    for (const FileSettings& file : settings_.files)
+      tracker_.mark_applying(file.path.string(), file.selectors, configs_);
+    for (const ObjectSettings& object : settings_.objects)
+      tracker_.mark_applying(object.resource.to_string(), object.all_selectors(), configs_);
+    reporter_.report(tracker_.reports());
+  }
+
+  // Does the work that is due.
+  Result<> run_due_tasks() {
+    if (files_due_ && steady_now() >= *files_due_) {
+      update_files();
+      files_due_.reset();
+      if (!files_ok_ && !once_) files_due_ = steady_now() + files_backoff_.next();
+      if (!once_) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
+    }
+    if (signal_targets_due_ && steady_now() >= *signal_targets_due_) {
+      signal_targets_due_.reset();
+      if (files_.poll_signal_targets()) signal_targets_due_ = steady_now() + kSignalTargetPollInterval;
+      report_files();
+    }
+    if (objects_due_ && steady_now() >= *objects_due_) update_objects();
+    if (files_ok_ && objects_state_.all_written && !ready_) {
+      TRYV(write_file(settings_.ready_file, ""));
+      ready_ = true;
+      log.info("ready", {{"revision", configs_.position.revision}});
+    }
+    return {};
+  }
+
+  milliseconds time_until_due() const {
+    SteadyTime due = SteadyTime::max();
+    for (const std::optional<SteadyTime>& deadline : {files_due_, signal_targets_due_, objects_due_})
+      due = std::min(due, deadline.value_or(SteadyTime::max()));
+    if (due == SteadyTime::max()) return kNoTimeout;
+    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(due - steady_now()));
+  }
+  bool is_rolling_out() const { return objects_state_.requeue_at.has_value(); }
+  bool is_applied() const {
+    return files_ok_ && objects_state_.all_written &&
+           std::ranges::all_of(settings_.objects, [&](const ObjectSettings& object) {
+             return objects_.object_status(object.resource).state == ApplyState::applied;
+           });
+  }
+
+ private:
+  void update_files() {
+    files_ok_ = files_.update(configs_);
+    // A program that waits for the ready file cannot be notified, and reads the files at its start.
+    if (!ready_) files_.cancel_pending_commands();
+    report_files();  // a refusal does not wait for the commands of other files
+    files_ok_ &= files_.run_pending_commands();
+    report_files();
+  }
+
+  void report_files() {
+    for (const FileSettings& file : settings_.files)
+      tracker_.set_status(file.path.string(), file.selectors, configs_, files_.file_status(file));
+    reporter_.report(tracker_.reports());
+  }
+
+  void update_objects() {
+    objects_due_.reset();
+    if (settings_.objects.empty()) return;
+    objects_state_ = objects_.reconcile(configs_, std::exchange(has_new_configs_, false));
+    for (const ObjectSettings& object : settings_.objects)
+      tracker_.set_status(object.resource.to_string(), object.all_selectors(), configs_, objects_.object_status(object.resource));
+    reporter_.report(tracker_.reports());
+    if (objects_state_.all_written) objects_backoff_.reset();
+    const milliseconds resync = settings_.resync_interval;
+    const milliseconds delay = objects_state_.all_written ? resync : std::min(resync, objects_backoff_.next());
+    objects_due_ = std::min(steady_now() + delay, objects_state_.requeue_at.value_or(SteadyTime::max()));
+  }
+
+  const AgentSettings& settings_;
+  StatusReporter& reporter_;
+  const bool once_;
+  FileManager files_;
+  ObjectReconciler objects_;
+  bool ready_;
+  ConfigSet configs_;
+  OutputTracker tracker_;
+  bool files_ok_ = false, has_new_configs_ = false;
+  ObjectReconciler::ReconcileResult objects_state_;
+  RetryBackoff files_backoff_, objects_backoff_;
+  std::optional<SteadyTime> files_due_, signal_targets_due_, objects_due_;
+};
+
+}  // namespace
+
+bool ready_file_exists(const Path& ready_file) {
+  std::error_code error;
+  return std::filesystem::exists(ready_file, error);
+}
+
+Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool once, int stop_fd) {
+  if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
+  const std::vector<std::string> selectors = settings.all_selectors();
+  auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);
+  while (!initial && !once && is_retryable(initial.error()) && !is_readable(stop_fd)) {
+    log.error("no server responds; files are not updated", {{"reason", initial.error()}});
+    wait_readable({stop_fd}, servers.retry_after());
+    initial = load_initial_configs(servers, selectors, cache, kMaxRetryDelay, stop_fd);
+  }
+  if (!initial) {
+    if (is_readable(stop_fd)) return true;
+    return fail(std::move(initial).error());
+  }
+  if (!initial->from_disk) save_or_warn(cache, initial->configs);
+  StatusReporter reporter(servers.options());
+  OutputManager outputs(settings, cache.directory(), reporter, once);
+  outputs.set_configs(initial->configs);
+  if (once) {
+    TRYV(outputs.run_due_tasks());
+    while (outputs.is_rolling_out()) {
+      wait_readable({stop_fd}, outputs.time_until_due());
+      if (is_readable(stop_fd)) break;
+      TRYV(outputs.run_due_tasks());
+    }
+    if (initial->from_disk) reporter.report({});  // do not wait for a server again
+    return outputs.is_applied();
+  }
+  // It waits at the server also while a check or a command runs, so that this instance does not count as lost.
+  ConfigWatcher watcher(servers, reporter, selectors, cache, *std::move(initial));
+  do {
+    if (auto latest = watcher.take_update()) outputs.set_configs(*std::move(latest));
+    TRYV(outputs.run_due_tasks());
+    wait_readable({stop_fd, watcher.change_fd()}, outputs.time_until_due());
+  } while (!is_readable(stop_fd));
+  return true;
+}
+
+}  // namespace cc::agent

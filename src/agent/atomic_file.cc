@@ -1,0 +1,164 @@
+#include "agent/atomic_file.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <system_error>
+#include <unistd.h>
+
+#include <cerrno>
+#include <charconv>
+
+#include <grp.h>
+#include <pwd.h>
+
+#include "base/text/text.h"
+#include "agent/errors.h"
+
+namespace cc::agent {
+namespace {
+
+constexpr unsigned kModeBits = 07777;
+
+std::unexpected<Error> file_error(const ErrorValue& operation, const Path& path, int error) {
+  const Code code = error == ENOSPC || error == EDQUOT    ? Code::exhausted
+                    : error == EACCES || error == EPERM   ? Code::permission_denied
+                    : error == ENOENT || error == ENOTDIR ? Code::not_found
+                                                          : Code::internal;
+  return fail(code, errors::AgentFileFailed{
+                        .doing = operation, .path = path.string(), .cause = std::system_category().message(error)});
+}
+
+// Resolves a symbolic link. Returns the path itself if nothing exists there.
+Path resolve_symlinks(const Path& path) {
+  std::error_code error;
+  Path target = std::filesystem::weakly_canonical(path, error);
+  return error ? path : target;
+}
+
+Result<> write_all(int fd, std::string_view content, const Path& path) {
+  while (!content.empty()) {
+    const ssize_t count = ::write(fd, content.data(), content.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) return file_error(errors::AgentFileWrite{}, path, errno);
+    content.remove_prefix(static_cast<std::size_t>(count));
+  }
+  return {};
+}
+
+// Fills in what `permissions` does not set from the file `target`, if it exists. The mode of the result is set.
+FilePermissions effective_permissions(const Path& target, FilePermissions permissions) {
+  struct stat existing{};
+  if (::stat(target.c_str(), &existing) != 0) {
+    permissions.mode = permissions.mode.value_or(permissions.default_mode);
+    return permissions;
+  }
+  return {.mode = permissions.mode.value_or(existing.st_mode & kModeBits),
+          .user = permissions.user.value_or(existing.st_uid),
+          .group = permissions.group.value_or(existing.st_gid)};
+}
+
+Result<> apply_permissions(int fd, const FilePermissions& permissions, const Path& path) {
+  struct stat created{};
+  if (::fstat(fd, &created) != 0) return file_error(errors::AgentFileRead{}, path, errno);
+  const uid_t user = permissions.user.value_or(created.st_uid);
+  const gid_t group = permissions.group.value_or(created.st_gid);
+  if ((created.st_uid != user || created.st_gid != group) && ::fchown(fd, user, group) != 0) {
+    return file_error(errors::AgentFileOwner{.user = user, .group = group}, path, errno);
+  }
+  if (::fchmod(fd, *permissions.mode) != 0) return file_error(errors::AgentFileMode{}, path, errno);
+  return {};
+}
+
+}  // namespace
+
+Result<unsigned> parse_mode(std::string_view text) {
+  unsigned mode = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
+  if (error != std::errc() || end != text.data() + text.size() || mode > kModeBits)
+    return fail(errors::AgentSettingNotMode{.text = text});
+  return mode;
+}
+
+Result<> parse_owner(std::string_view text, FilePermissions& permissions) {
+  const std::size_t colon = text.find(':');
+  const std::string user(text.substr(0, colon));
+  const std::string group(colon == std::string_view::npos ? "" : text.substr(colon + 1));
+  if (const auto number = parse_uint(user, "user")) {
+    permissions.user = static_cast<uid_t>(*number);
+  } else if (!user.empty()) {
+    const passwd* const entry = ::getpwnam(user.c_str());
+    if (entry == nullptr) return fail(errors::SystemUserNotFound{.name = user});
+    permissions.user = entry->pw_uid;
+  }
+  if (const auto number = parse_uint(group, "group")) {
+    permissions.group = static_cast<gid_t>(*number);
+  } else if (!group.empty()) {
+    const struct group* const entry = ::getgrnam(group.c_str());
+    if (entry == nullptr) return fail(errors::SystemGroupNotFound{.name = group});
+    permissions.group = entry->gr_gid;
+  }
+  return {};
+}
+
+Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content, const FilePermissions& permissions) {
+  const Path target = resolve_symlinks(path);
+  Path temp = target.parent_path() / (".new-" + target.filename().string());
+  if (target.extension() != path.extension()) temp += path.extension();
+  ::unlink(temp.c_str());  // from a process that was killed
+  const int fd = ::open(temp.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+  if (fd < 0) return file_error(errors::AgentFileCreate{}, temp, errno);
+  AtomicFile file(target, temp);
+  Result<> written = write_all(fd, content, temp);
+  if (written) written = apply_permissions(fd, effective_permissions(target, permissions), temp);
+  if (written && ::fsync(fd) != 0) written = file_error(errors::AgentFileSync{}, temp, errno);
+  if (::close(fd) != 0 && written) written = file_error(errors::AgentFileWrite{}, temp, errno);
+  if (!written) return fail(std::move(written).error());
+  return file;
+}
+
+AtomicFile::~AtomicFile() {
+  if (!temp_path_.empty()) ::unlink(temp_path_.c_str());
+}
+
+Result<> AtomicFile::commit() {
+  if (::rename(temp_path_.c_str(), target_.c_str()) != 0) {
+    const int error = errno;
+    auto failure = file_error(errors::AgentFileReplace{}, target_, error);
+    if (error == EBUSY) return fail(std::move(failure).error().with_advice(errors::AgentFileIsMountPoint{}));
+    return failure;
+  }
+  temp_path_.clear();
+  return sync_directory(target_.parent_path());
+}
+
+Result<FileBackup> FileBackup::read(const Path& path) {
+  FileBackup backup;
+  backup.target_ = resolve_symlinks(path);
+  std::error_code error;
+  if (!std::filesystem::exists(backup.target_, error)) return backup;
+  TRY(backup.content_, read_file(backup.target_));
+  backup.permissions_ = effective_permissions(backup.target_, {});
+  return backup;
+}
+
+Result<> FileBackup::restore() const {
+  if (!content_) {
+    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return file_error(errors::AgentFileDelete{}, target_, errno);
+    return {};
+  }
+  if (is_up_to_date(target_, *content_, permissions_)) return {};
+  TRY(AtomicFile old, AtomicFile::write(target_, *content_, permissions_));
+  return old.commit();
+}
+
+bool is_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions) {
+  struct stat existing{};
+  if (::stat(path.c_str(), &existing) != 0 || !S_ISREG(existing.st_mode)) return false;
+  if (permissions.mode && *permissions.mode != (existing.st_mode & kModeBits)) return false;
+  if ((permissions.user && *permissions.user != existing.st_uid) || (permissions.group && *permissions.group != existing.st_gid)) return false;
+  if (static_cast<std::size_t>(existing.st_size) != content.size()) return false;
+  const auto current = read_file(path);
+  return current && *current == content;
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,109 @@
+#include "agent/atomic_file.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace cc::agent {
+namespace {
+
+using ::testing::HasSubstr;
+
+class AtomicFileTest : public ::testing::Test {
+ protected:
+  static unsigned file_mode(const Path& path) {
+    struct stat status{};
+    ::stat(path.c_str(), &status);
+    return status.st_mode & 07777;
+  }
+  std::size_t files() const {
+    return static_cast<std::size_t>(std::distance(std::filesystem::directory_iterator(directory_.path()), {}));
+  }
+
+  TempDirectory directory_;
+  const Path path_ = directory_.path() / "shop.conf";
+};
+
+TEST_F(AtomicFileTest, KeepsTheOldContentUntilReplaced) {
+  ASSERT_TRUE(write_file(path_, "old", 0640));
+  auto next = AtomicFile::write(path_, "new", {});
+  ASSERT_TRUE(next) << next.error().message;
+  EXPECT_EQ(read_file(path_), "old");
+  EXPECT_EQ(read_file(next->temp_path()), "new");
+  ASSERT_TRUE(next->commit());
+  EXPECT_EQ(read_file(path_), "new");
+  EXPECT_EQ(file_mode(path_), 0640u);
+  EXPECT_EQ(files(), 1u);
+}
+
+TEST_F(AtomicFileTest, RemovesTheNewFileIfNotReplaced) {
+  ASSERT_TRUE(write_file(path_, "old"));
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {}));
+  EXPECT_EQ(read_file(path_), "old");
+  EXPECT_EQ(files(), 1u);
+}
+
+TEST_F(AtomicFileTest, SetsTheMode) {
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.default_mode = 0600})->commit());
+  EXPECT_EQ(file_mode(path_), 0600u);
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0644})->commit());
+  EXPECT_EQ(file_mode(path_), 0644u);
+}
+
+TEST_F(AtomicFileTest, FollowsSymbolicLinks) {
+  ASSERT_TRUE(write_file(path_, "old"));
+  const Path link = directory_.path() / "link";
+  ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
+  ASSERT_TRUE(AtomicFile::write(link, "new", {})->commit());
+  EXPECT_TRUE(std::filesystem::is_symlink(link));
+  EXPECT_EQ(read_file(path_), "new");
+}
+
+TEST_F(AtomicFileTest, KeepsTheExtensionForChecks) {
+  EXPECT_EQ(AtomicFile::write(path_, "new", {})->temp_path().filename(), ".new-shop.conf");
+  ASSERT_TRUE(write_file(path_, "old"));
+  const Path link = directory_.path() / "link.yaml";
+  ASSERT_EQ(::symlink("shop.conf", link.c_str()), 0);
+  EXPECT_EQ(AtomicFile::write(link, "new", {})->temp_path().extension(), ".yaml");
+}
+
+TEST_F(AtomicFileTest, RestoresABackup) {
+  const auto missing_backup = FileBackup::read(path_);
+  ASSERT_TRUE(write_file(path_, "old", 0640));
+  const auto old_backup = FileBackup::read(path_);
+  ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0600})->commit());
+  ASSERT_TRUE(old_backup->restore());
+  EXPECT_TRUE(is_up_to_date(path_, "old", {.mode = 0640}));
+  ASSERT_TRUE(missing_backup->restore());
+  EXPECT_EQ(files(), 0u);
+}
+
+TEST_F(AtomicFileTest, ReportsErrorsOfTheSystem) {
+  const auto next = AtomicFile::write(directory_.path() / "none" / "a", "x", {});
+  ASSERT_FALSE(next);
+  EXPECT_THAT(next.error().message, HasSubstr("No such file or directory"));
+}
+
+TEST_F(AtomicFileTest, DetectsFilesThatAreUpToDate) {
+  ASSERT_TRUE(write_file(path_, "text", 0640));
+  EXPECT_TRUE(is_up_to_date(path_, "text", {}));
+  EXPECT_TRUE(is_up_to_date(path_, "text", {.mode = 0640}));
+  EXPECT_FALSE(is_up_to_date(path_, "text", {.mode = 0600}));
+  EXPECT_FALSE(is_up_to_date(path_, "next", {}));
+  EXPECT_FALSE(is_up_to_date(directory_.path() / "none", "", {}));
+}
+
+TEST(Owner, CanBeAUserAGroupOrBoth) {
+  FilePermissions access;
+  ASSERT_TRUE(parse_owner("root", access));
+  EXPECT_EQ(access.user, 0u);
+  EXPECT_FALSE(access.group);
+  ASSERT_TRUE(parse_owner(":7", access));
+  EXPECT_EQ(access.group, 7u);
+  EXPECT_FALSE(parse_owner("no-such-user", access));
+}
+
+}  // namespace
+}  // namespace cc::agent

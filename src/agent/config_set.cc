@@ -1,0 +1,130 @@
+#include "agent/config_set.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/text/text.h"
+#include "agent/errors.h"
+#include "agent/logger.h"
+#include "model/encrypted_content.h"
+
+namespace cc::agent {
+namespace {
+
+constexpr int kMaxRounds = 100;  // maximum rounds if configs change while they are read
+
+api_client::RequestSender make_sender(ServerPool& servers) {
+  return [&servers](http::ClientRequest request) { return servers.send(std::move(request)); };
+}
+
+std::vector<contract::WatchItem> watch_items(std::span<const std::string> selectors) {
+  std::vector<contract::WatchItem> items;
+  for (const std::string& selector : selectors) {
+    contract::WatchItem& item = items.emplace_back();
+    (is_prefix_selector(selector) ? item.prefix : item.address) = selector;
+  }
+  return items;
+}
+
+std::uint64_t numeric_header(const http::ClientResponse& response, std::string_view header) {
+  return parse_uint(response.header(header), header).value_or(0);
+}
+
+api_client::DeltaBase delta_base(const ConfigSet& known, const std::string& address) {
+  const auto it = known.by_address.find(address);
+  if (it == known.by_address.end() || it->second.secret) return {};
+  return {.release_number = it->second.release_number, .content = it->second.content};
+}
+
+// Reads a config at `revision` or later.
+Result<Config> read_config(ServerPool& servers, const std::string& address, Revision revision, const ConfigSet& known) {
+  const auto request = api_client::with_consistency(api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_address(address))}),
+                                       {.consistency = {}, .min_revision = std::to_string(revision)});
+  TRY(http::ClientResponse response, api_client::read_with_delta(make_sender(servers), request, delta_base(known, address)));
+  if (!response.header("X-Config-Masked").empty()) {
+    return fail(errors::AgentSecretDenied{.key = address});
+  }
+  // The program would take it for the password.
+  if (!find_encrypted_value(response.body).empty()) return fail(errors::AgentValueDenied{.key = address});
+  return Config{.address = address,
+                .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
+                .revision = numeric_header(response, "X-Config-Revision"),
+                .release_number = numeric_header(response, "X-Config-Version"),
+                .secret = response.header("X-Config-Secret") == "true",
+                .content = std::move(response.body)};
+}
+
+// Reads the changed configs, and those that are published meanwhile. So configs that were published together are
+// updated together. The server sends differences from `known`, where it can.
+Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string> selectors, api_client::ChangeBatch batch,
+                             const ConfigSet& known) {
+  ConfigSet configs = known;
+  for (int round = 0;; ++round) {
+    if (batch.is_snapshot) configs.by_address.clear();
+    if (batch.position.timeline != configs.position.timeline) configs.is_timeline_confirmed = false;
+    configs.is_timeline_confirmed |= !batch.is_stale;
+    configs.position = batch.position;
+    // A content can be newer than its change. A node that lacks it would report an older one in the next round.
+    Revision latest = batch.position.revision;
+    for (const contract::WatchEvent& change : batch.changes) {
+      auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
+                                   : read_config(servers, change.address, change.revision, known);
+      if (config) {
+        latest = std::max(latest, config->revision);
+        configs.by_address.insert_or_assign(change.address, *std::move(config));
+      } else if (config.error().code == Code::not_found) {
+        configs.by_address.erase(change.address);
+      } else {
+        return fail(std::move(config).error());
+      }
+    }
+    if (batch.changes.empty() || round == kMaxRounds) break;
+    TRY(batch, api_client::wait_for_changes(make_sender(servers), watch_items(selectors), configs.position, {}, latest));
+  }
+  if (api_client::has_timeline_changed(known.position, configs.position)) {
+    log.warn("the cluster was restored or replaced; all configs were read again",
+             {{"revision", configs.position.revision}, {"before", known.position.revision}});
+  }
+  return configs;
+}
+
+}  // namespace
+
+bool is_prefix_selector(std::string_view selector) {
+  return selector.ends_with('/');
+}
+
+Result<> validate_selector(std::string_view selector) {
+  if (!is_prefix_selector(selector)) {
+    if (auto address = ConfigAddress::parse(selector); !address) return fail(std::move(address).error());
+    return {};
+  }
+  for (const std::string_view part : split(selector.substr(0, selector.size() - 1), '/'))
+    TRYV(validate_name(part, "a prefix of config addresses"));
+  return {};
+}
+
+std::vector<const Config*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors) {
+  std::vector<const Config*> found;
+  for (const std::string& selector : selectors) {
+    for (auto it = configs.by_address.lower_bound(selector); it != configs.by_address.end(); ++it) {
+      if (is_prefix_selector(selector) ? !it->first.starts_with(selector) : it->first != selector) break;
+      std::erase(found, &it->second);
+      found.push_back(&it->second);
+    }
+  }
+  return found;
+}
+
+Result<ConfigSet> read_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
+  TRY(api_client::ChangeBatch snapshot, api_client::read_snapshot(make_sender(servers), watch_items(selectors), known.position));
+  return apply_changes(servers, selectors, std::move(snapshot), known);
+}
+
+Result<ConfigSet> wait_for_change(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
+  TRY(api_client::ChangeBatch batch,
+      api_client::wait_for_changes(make_sender(servers), watch_items(selectors), known.position, api_client::kLongPollTimeout));
+  return apply_changes(servers, selectors, std::move(batch), known);
+}
+
+}  // namespace cc::agent

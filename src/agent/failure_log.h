@@ -1,0 +1,38 @@
+// Logs failures of work that is retried, without repeating them.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "agent/logger.h"
+
+namespace cc::agent {
+
+// `subject` names a file, a command or an object. Not thread-safe.
+class FailureLog {
+ public:
+  // Logs an error, unless `reason` is the last one of `subject`.
+  void record_failure(std::string_view summary, const std::string& subject, const std::string& reason) {
+    std::string& last_reason = last_reasons_[subject];
+    if (last_reason == reason) return;
+    last_reason = reason;
+    log.error(summary, {{"what", subject}, {"reason", reason}});
+  }
+  // For what stays as it is. Logs each sentence once for `subject`.
+  void warn_once(std::string_view summary, const std::string& subject, const std::string& reason) {
+    if (warned_.insert(subject + std::string(summary)).second)
+      log.warn(summary, {{"what", subject}, {"reason", reason}});
+  }
+  // Logs only after a failure.
+  void record_success(const std::string& subject) {
+    if (last_reasons_.erase(subject) != 0) log.info("succeeded now", {{"what", subject}});
+  }
+
+ private:
+  std::map<std::string, std::string> last_reasons_;
+  std::set<std::string> warned_;
+};
+
+}  // namespace cc::agent

@@ -1,0 +1,82 @@
+#include "agent/kubernetes/object_data.h"
+
+#include <utility>
+
+#include "base/text/text.h"
+#include "agent/content.h"
+#include "agent/environment_variables.h"
+#include "agent/kubernetes/errors.h"
+#include "agent/logger.h"
+#include "agent/merged_configs.h"
+#include "documents/keys/nested_keys.h"
+
+namespace cc::agent {
+namespace {
+
+constexpr std::size_t kMaxObjectDataBytes = 1u << 20;  // the limit of Kubernetes for all values of an object
+
+Result<> add_value(ObjectData& data, const std::string& key, std::string value) {
+  TRYV(validate_data_key(key));
+  if (!data.emplace(key, std::move(value)).second) return fail(errors::KubernetesKeyTwice{.key = key});
+  return {};
+}
+
+Result<> add_variables(ObjectData& data, const ObjectSettings& object, const ConfigSet& configs,
+                       const RenderOptions& options) {
+  TRYV(check_configs_exist(object.variable_selectors, configs));
+  TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
+  TRY(const FlatKeys keys, object.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+  const EnvVariables variables = to_env_variables(
+      keys, {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_keys});
+  for (const auto* warnings : {&merged.warnings, &variables.warnings})
+    for (const std::string& warning : *warnings)
+      options.on_warning(warning);
+  for (const auto& [name, value] : variables.values)
+    TRYV(add_value(data, name, value));
+  return {};
+}
+
+Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const ConfigSet& configs, const RenderOptions& options) {
+  if (!file.key.empty()) {
+    TRY(std::string content, render_content(file, configs, options));
+    return add_value(data, file.key, std::move(content));
+  }
+  TRYV(check_configs_exist(file.selectors, configs));
+  for (const Config* config : select_configs(configs, file.selectors)) {
+    auto added = add_value(data, config->address.substr(config->address.rfind('/') + 1), config->content);
+    if (!added)
+      return fail(std::move(added).error().with_context(config->address).with_advice(errors::KubernetesNameKey{}));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<ObjectData> render_object_data(const ObjectSettings& object, const ConfigSet& configs,
+                           const std::vector<std::string>& profiles) {
+  const bool is_config_map = object.resource.kind == ResourceKind::config_map;
+  // Only these are passed on, so that no import can reach a secret config of another object.
+  ConfigSet selected;
+  for (const Config* config : select_configs(configs, object.all_selectors())) {
+    if (is_config_map && config->secret) return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
+    selected.by_address.emplace(config->address, *config);
+  }
+  const RenderOptions options{
+      .profiles = profiles,
+      .resolve_placeholders = [](const FlatKeys& keys) { return resolve_placeholders(keys); },
+      .on_warning = [&](const std::string& warning) { log.warn(warning, {{"object", object.resource.to_string()}}); }};
+  ObjectData data;
+  if (!object.variable_selectors.empty()) TRYV(add_variables(data, object, selected, options));
+  for (const ObjectFileSettings& file : object.files)
+    TRYV(add_file(data, file, selected, options));
+  std::size_t size = 0;
+  for (const auto& [key, value] : data) {
+    if (is_config_map && find_invalid_utf8(value) != std::string_view::npos)
+      return fail(errors::KubernetesValueNotText{.key = key});
+    size += value.size();
+  }
+  if (size > kMaxObjectDataBytes) return fail(errors::KubernetesDataTooLarge{.size = size, .limit = kMaxObjectDataBytes});
+  return data;
+}
+
+}  // namespace cc::agent

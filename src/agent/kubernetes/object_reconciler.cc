@@ -1,0 +1,346 @@
+#include "agent/kubernetes/object_reconciler.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "agent/kubernetes/errors.h"
+#include "agent/kubernetes/pod_template.h"
+#include "agent/logger.h"
+
+namespace cc::agent {
+namespace {
+
+namespace json = boost::json;
+using RolloutPhase = WorkloadStatus::Phase;
+
+// Changes that follow each other start one rollout.
+constexpr std::chrono::seconds kDebounceDelay{3}, kMaxDebounceDelay{30};
+constexpr std::chrono::seconds kRolloutPollInterval{2};
+// A pod without a readiness probe is available at once, also if it ends a moment later.
+constexpr std::chrono::seconds kMinStableTime{5};
+
+// What may succeed without a person is no refusal: that would stop a gray release.
+OutputStatus failure_status(const ResourceRef& resource, const Error& error) {
+  const bool is_transient =
+      error.is<errors::KubernetesNoResponse>() || error.is<errors::KubernetesObjectNewer>() ||
+      error.is<errors::KubernetesObjectOfOtherTimeline>() || error.is<errors::KubernetesRestartWaits>() ||
+      (error.is<errors::KubernetesRefused>() &&
+       (is_retryable(error) || error.code == Code::already_exists || error.code == Code::unauthenticated));
+  return {.state = is_transient ? ApplyState::applying : ApplyState::refused,
+          .reason = fmt::format("cannot update {}", resource.to_string()),
+          .details = error.message,
+          .keeps_old_content = !error.is<errors::KubernetesOtherWriter>()};
+}
+
+OutputStatus write_status(const ManagedObject& object, const Result<>& sync_result) {
+  if (object.render_error()) return failure_status(object.resource(), *object.render_error());
+  return sync_result ? OutputStatus{} : failure_status(object.resource(), sync_result.error());
+}
+
+}  // namespace
+
+ObjectReconciler::ObjectReconciler(const AgentSettings& settings, std::chrono::milliseconds probation_period)
+    : probation_period_(probation_period) {
+  for (const ObjectSettings& entry : settings.objects) {
+    for (const ResourceRef& workload : entry.restart_workloads)
+      workloads_[workload].object_indexes.push_back(objects_.size());
+    objects_.push_back({.managed = ManagedObject(entry, settings)});
+  }
+}
+
+void ObjectReconciler::render(const ConfigSet& configs, bool configs_changed) {
+  const SteadyTime now = steady_now();
+  bool must_wait = false;
+  for (ObjectEntry& entry : objects_) {
+    ManagedObject& object = entry.managed;
+    const bool differs = (configs_changed || object.render_error()) && object.render(configs);
+    if (object.settings().restart_workloads.empty()) object.promote_pending();
+    if (differs && object.has_pending()) last_change_at_ = now;
+    must_wait |= object.has_pending() && !object.is_pending_last_good();  // a rollback goes at once
+  }
+  if (!first_change_at_) first_change_at_ = now;
+  if (must_wait && now < std::min(last_change_at_ + kDebounceDelay, *first_change_at_ + kMaxDebounceDelay)) return;
+  first_change_at_.reset();
+  for (ObjectEntry& entry : objects_)
+    entry.managed.promote_pending();
+}
+
+void ObjectReconciler::read_all(KubernetesClient& api) {
+  for (ObjectEntry& entry : objects_)
+    entry.sync_result = entry.managed.has_content() ? entry.managed.read(api) : Result<>();
+  for (auto& [name, workload] : workloads_) {
+    auto live = api.get(name);
+    workload.live = live ? std::move(*live) : json::value();
+    workload.sync_result = {};
+    if (!live && live.error().code != Code::not_found) workload.sync_result = fail(std::move(live).error());
+    if (find_nested(workload.live, {"spec", "workloadRef"}) != nullptr)
+      workload.sync_result = fail(errors::KubernetesRolloutWithoutTemplate{.object = name.to_string()});
+  }
+  // An object that could not be read has no known checksum.
+  const auto has_changed_since = [&](const FailedRollout& failed) {
+    return std::ranges::any_of(objects_, [&](const ObjectEntry& other) {
+      const auto tried = failed.checksums.find(other.managed.resource().to_string());
+      return tried != failed.checksums.end() && other.sync_result && other.managed.has_content() &&
+             tried->second != other.managed.desired_checksum();
+    });
+  };
+  for (ObjectEntry& entry : objects_) {
+    const auto& failed = entry.managed.failed_rollout();
+    if (failed && has_changed_since(*failed)) entry.managed.set_failed_rollout(std::nullopt);
+  }
+}
+
+void ObjectReconciler::write_objects(KubernetesClient& api) {
+  for (ObjectEntry& entry : objects_) {
+    ManagedObject& object = entry.managed;
+    if (!entry.sync_result || !object.has_content()) continue;
+    const std::string subject = object.resource().to_string();
+    bool with_snapshots = false, in_place = object.settings().restart_workloads.empty();
+    for (const auto& [name, workload] : workloads_) {
+      if (workload.live.is_null()) continue;
+      const std::string pair = fmt::format("{} in {}", subject, name.to_string());
+      if (std::ranges::count(object.settings().restart_workloads, name) == 0) {
+        if (mounts_with_sub_path(workload.live, object.resource()))
+          failure_log_.warn_once("running pods never get a change", pair, "it is mounted with subPath; add it to `restart`");
+      } else if (uses_object(workload.live, object.resource())) {
+        with_snapshots = true;
+      } else {
+        in_place = true;
+        failure_log_.warn_once("old pods can get a new content, too", pair, "the pod template does not name the object");
+      }
+    }
+    entry.sync_result = object.write(api, with_snapshots, in_place);
+    if (object.snapshot_error())
+      failure_log_.warn_once("old pods can get a new content, too", subject, object.snapshot_error()->message);
+  }
+}
+
+Result<> ObjectReconciler::patch_pod_template(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload) {
+  std::vector<PodContent> contents;
+  const ManagedObject* invalid = nullptr;
+  bool rolling_out = false, in_probation = false;
+  for (const std::size_t index : workload.object_indexes) {
+    const ManagedObject& object = objects_[index].managed;
+    if (!objects_[index].sync_result || !object.has_content())
+      return fail(errors::KubernetesRestartWaits{.object = object.resource().to_string()});
+    if (object.render_error()) invalid = &object;
+    rolling_out |= object.is_rolling_out();
+    in_probation |= object.is_in_probation();
+    contents.push_back(object.pod_content());
+  }
+  // An agent that starts does not know how far the last rollout has got.
+  workload.is_watched |= rolling_out || (in_probation && !workload.was_seen);
+  workload.was_seen = true;
+  const auto patch = make_template_patch(workload.live, contents);
+  if (!patch) return {};
+  // Pods get no half of a change. The way back is always open.
+  if (rolling_out && invalid != nullptr) return fail(errors::KubernetesRestartWaits{.object = invalid->resource().to_string()});
+  TRY(workload.live, api.patch(name, *patch));
+  log.info("restart requested", {{"workload", name.to_string()}});
+  workload.is_watched = true;
+  workload.complete_since.reset();
+  workload.failure_reason.clear();
+  return {};
+}
+
+// Returns the failure of a pod that has the contents of the template.
+std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& api, const ResourceRef& name,
+                                                      const WorkloadEntry& workload) {
+  const auto pods = api.list_pods(pod_label_selector(workload.live));
+  if (!pods) {
+    failure_log_.warn_once("cannot see the pods; only the progress deadline of a Deployment stops a bad content", name.to_string(),
+                   pods.error().message);
+    return std::nullopt;
+  }
+  for (const json::value& pod : nested_array(*pods, {"items"})) {
+    auto failure = find_pod_failure(pod);
+    if (!failure) continue;
+    bool is_new = true, is_abandoned = false;
+    for (const std::size_t index : workload.object_indexes) {
+      const ManagedObject& object = objects_[index].managed;
+      const std::string pod_checksum = nested_string(pod, {"metadata", "annotations", checksum_annotation(object.resource())});
+      if (pod_checksum == object.pod_content().checksum) continue;
+      is_new = false;
+      is_abandoned |= !pod_checksum.empty() && pod_checksum != object.last_good_checksum();
+    }
+    if (is_new) return failure;
+    // A StatefulSet waits for such a pod for ever, also when its template has changed again.
+    const ResourceRef stuck{.kind = ResourceKind::pod, .name = nested_string(pod, {"metadata", "name"})};
+    if (!is_abandoned || name.kind != ResourceKind::stateful_set || !stuck.name.starts_with(name.name + "-")) continue;
+    if (const auto deleted = api.remove(stuck); !deleted)
+      failure_log_.warn_once("delete this pod; its StatefulSet does not replace it", stuck.to_string(), deleted.error().message);
+  }
+  return std::nullopt;
+}
+
+// Returns whether there are contents to go back to.
+bool ObjectReconciler::fail_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload, const std::string& cause) {
+  FailedRollout failed{.checksums = {}, .reason = fmt::format("the rollout of {} failed: {}", name.to_string(), cause)};
+  for (const std::size_t index : workload.object_indexes) {
+    const ManagedObject& object = objects_[index].managed;
+    if (object.is_rolling_out()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
+  }
+  if (failed.checksums.empty()) {
+    for (const std::size_t index : workload.object_indexes) {
+      ManagedObject& object = objects_[index].managed;
+      if (object.roll_back()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
+    }
+  }
+  const bool can_roll_back = !failed.checksums.empty();
+  if (!can_roll_back && !workload.failure_reason.empty()) return false;
+  workload.failure_reason = failed.reason;
+  for (ObjectEntry& entry : objects_)
+    if (failed.checksums.contains(entry.managed.resource().to_string())) entry.managed.set_failed_rollout(failed);
+  const std::string_view next = can_roll_back ? "going back to the last good content" : "there is no earlier content";
+  log.error(fmt::format("the configs are refused; {}", next), {{"reason", failed.reason}});
+  const auto written =
+      api.add_warning_event(name, workload.live, "ConfigRefused", fmt::format("{}; {}", failed.reason, next));
+  if (!written) failure_log_.warn_once("cannot write an Event", name.to_string(), written.error().message);
+  return can_roll_back;
+}
+
+// Returns whether it has refused contents, so that the templates must change.
+bool ObjectReconciler::poll_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload) {
+  workload.status = parse_workload_status(name.kind, workload.live);
+  const WorkloadStatus& status = workload.status;
+  if (status.phase != RolloutPhase::complete) workload.complete_since.reset();
+  if (workload.is_watched || (workload.probation_until && steady_now() >= *workload.probation_until))
+    workload.probation_until.reset();
+  if ((!workload.is_watched && !workload.probation_until) || status.phase == RolloutPhase::unobserved) return false;
+  if (status.phase == RolloutPhase::paused) failure_log_.warn_once("the rollout waits", name.to_string(), status.reason);
+  std::optional<std::string> failure = status.has_pods ? find_failed_pod(api, name, workload) : std::nullopt;
+  if (!failure && status.phase == RolloutPhase::stalled) failure = status.reason;
+  if (failure) {
+    workload.is_watched = true;
+    workload.complete_since.reset();
+    return fail_rollout(api, name, workload, *failure);
+  }
+  if (status.phase != RolloutPhase::complete) return false;
+  if (!status.has_pods) workload.probation_until.reset();
+  if (!workload.is_watched) return false;
+  if (!workload.complete_since) workload.complete_since = steady_now();
+  // Pods that have failed are available again between their ends.
+  const SteadyTime stable = *workload.complete_since + kMinStableTime;
+  if (status.has_pods && steady_now() < (workload.failure_reason.empty() ? stable : stable + probation_period_)) return false;
+  workload.is_watched = false;
+  if (status.has_pods && probation_period_.count() > 0) workload.probation_until = steady_now() + probation_period_;
+  workload.failure_reason.clear();
+  return false;
+}
+
+// Accepts its content and deletes its old snapshots, when its workloads have got so far.
+void ObjectReconciler::finish_rollout(KubernetesClient& api, ObjectEntry& object) {
+  if (!object.sync_result || !object.managed.has_content()) return;
+  bool has_old_pods = false, in_probation = false;
+  for (const ResourceRef& name : object.managed.settings().restart_workloads) {
+    const WorkloadEntry& workload = workloads_.at(name);
+    if (!workload.sync_result || workload.is_watched) return;
+    has_old_pods |= workload.status.phase != RolloutPhase::complete;
+    in_probation |= workload.probation_until.has_value();
+  }
+  if (object.managed.is_rolling_out()) object.sync_result = object.managed.commit_rollout(api);
+  if (!in_probation) object.managed.end_probation();
+  // Without `restart_workloads`, snapshots are from earlier settings, and an unknown workload can use them.
+  if (!object.sync_result || has_old_pods || object.managed.settings().restart_workloads.empty()) return;
+  if (const auto deleted = object.managed.delete_old_snapshots(api); !deleted)
+    failure_log_.warn_once("cannot delete an old snapshot", object.managed.resource().to_string(), deleted.error().message);
+}
+
+ObjectReconciler::ReconcileResult ObjectReconciler::log_and_summarize() {
+  ReconcileResult state;
+  const auto record = [&](std::string_view summary, const ResourceRef& subject, const Result<>& result) {
+    state.all_written &= result.has_value();
+    if (result) return failure_log_.record_success(subject.to_string());
+    failure_log_.record_failure(summary, subject.to_string(), result.error().message);
+  };
+  for (const ObjectEntry& entry : objects_) {
+    const std::optional<Error>& invalid = entry.managed.render_error();
+    record("cannot update the object", entry.managed.resource(),
+         entry.sync_result && invalid ? Result<>(fail(*invalid)) : entry.sync_result);
+  }
+  for (const auto& [name, workload] : workloads_) {
+    record("cannot restart the workload", name, workload.sync_result);
+    // What needs a person is checked with each resync.
+    if ((workload.is_watched || workload.probation_until) && workload.sync_result && workload.failure_reason.empty() &&
+        workload.status.phase != RolloutPhase::paused)
+      state.requeue_at = steady_now() + kRolloutPollInterval;
+  }
+  if (first_change_at_) {
+    state.requeue_at = std::min(
+        {state.requeue_at.value_or(SteadyTime::max()), last_change_at_ + kDebounceDelay, *first_change_at_ + kMaxDebounceDelay});
+  }
+  return state;
+}
+
+ObjectReconciler::ReconcileResult ObjectReconciler::reconcile(const ConfigSet& configs, bool configs_changed) {
+  render(configs, configs_changed);
+  auto api = KubernetesClient::in_cluster();
+  if (!api) {
+    for (ObjectEntry& entry : objects_)
+      entry.sync_result = fail(api.error());
+    return log_and_summarize();
+  }
+  // After a refusal, a second round goes back. It can refuse only other contents, so the rounds end.
+  for (bool has_refused = true; std::exchange(has_refused, false);) {
+    read_all(*api);
+    write_objects(*api);
+    for (auto& [name, workload] : workloads_) {
+      if (!workload.sync_result) continue;
+      if (workload.live.is_null()) {
+        failure_log_.warn_once("nothing is restarted", name.to_string(), "the workload does not exist");
+        workload.status = {};
+        workload.is_watched = false;
+        workload.probation_until.reset();
+        workload.failure_reason.clear();
+        continue;
+      }
+      workload.sync_result = patch_pod_template(*api, name, workload);
+      has_refused = workload.sync_result && poll_rollout(*api, name, workload);
+      if (has_refused) break;
+    }
+  }
+  for (ObjectEntry& entry : objects_)
+    finish_rollout(*api, entry);
+  return log_and_summarize();
+}
+
+OutputStatus ObjectReconciler::object_status(const ResourceRef& resource) const {
+  const ObjectEntry& object =
+      *std::ranges::find_if(objects_, [&](const ObjectEntry& entry) { return entry.managed.resource() == resource; });
+  const ManagedObject& managed = object.managed;
+  OutputStatus worst = write_status(managed, object.sync_result);
+  const auto add = [&](OutputStatus other) {
+    if (other.state > worst.state) worst = std::move(other);
+  };
+  // What is known is about the content before it.
+  if (managed.has_pending()) {
+    add({.state = ApplyState::applying});
+    return worst;
+  }
+  if (managed.failed_rollout())
+    add({.state = ApplyState::refused, .reason = managed.failed_rollout()->reason, .applies_to_last_change = true});
+  for (const ResourceRef& name : managed.settings().restart_workloads) {
+    const WorkloadEntry& workload = workloads_.at(name);
+    if (!workload.sync_result) {
+      add(failure_status(name, workload.sync_result.error()));
+      for (const std::size_t index : workload.object_indexes) {
+        const ObjectEntry& other = objects_[index];
+        add({.state = write_status(other.managed, other.sync_result).state,
+             .reason = fmt::format("waits for {}", other.managed.resource().to_string())});
+      }
+    } else if (!workload.failure_reason.empty()) {
+      add({.state = ApplyState::refused, .reason = workload.failure_reason, .applies_to_last_change = true});
+    } else if (workload.is_watched) {
+      const std::string& held = workload.status.reason;
+      add({.state = ApplyState::applying, .reason = held.empty() ? "" : fmt::format("{}: {}", name.to_string(), held)});
+    }
+  }
+  if (managed.is_rolling_out()) add({.state = ApplyState::applying});
+  return worst;
+}
+
+}  // namespace cc::agent

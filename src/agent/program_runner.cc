@@ -1,0 +1,332 @@
+#include "agent/program_runner.h"
+
+#include <sys/signalfd.h>
+#include <system_error>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <optional>
+#include <random>
+#include <utility>
+
+#include "base/clock.h"
+#include "base/system/exec_arguments.h"
+#include "agent/action.h"
+#include "agent/config_watcher.h"
+#include "agent/fallback_tracker.h"
+#include "agent/environment_variables.h"
+#include "agent/errors.h"
+#include "agent/logger.h"
+#include "agent/merged_configs.h"
+#include "agent/process_group.h"
+#include "agent/status_reporter.h"
+
+namespace cc::agent {
+namespace {
+
+using std::chrono::milliseconds;
+using EnvMap = FallbackTracker::EnvMap;
+
+constexpr int kExitNotFound = 127, kExitCannotExecute = 126;  // the exit statuses of a shell
+constexpr milliseconds kForever{-1};
+constexpr milliseconds kGroupPollInterval{20};     // only the end of a child process causes a signal
+constexpr milliseconds kKillTimeout{5'000};  // a process that waits for a device, or is not reaped, survives SIGKILL
+
+int report_start_failure(const std::string& program, int error) {
+  std::string reason = std::system_category().message(error);
+  if (error == E2BIG) reason += ": the values of the configs are too large for environment variables";
+  log.error("cannot start the program", {{"program", program}, {"reason", reason}});
+  return error == ENOENT ? kExitNotFound : kExitCannotExecute;
+}
+
+bool is_shutdown_signal(int signal) {
+  return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT;
+}
+
+// While this exists, signals are read from a file descriptor. Threads that are started meanwhile do not receive them.
+class SignalQueue {
+ public:
+  SignalQueue() {
+    sigset_t mask;
+    sigemptyset(&mask);
+    for (const int signal :
+         {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGCHLD, SIGTSTP, SIGTTOU, SIGCONT, SIGWINCH}) {
+      struct sigaction current{};
+      // Signals that this process ignores (nohup) stay ignored.
+      if (::sigaction(signal, nullptr, &current) == 0 && (current.sa_handler != SIG_IGN || signal == SIGCHLD))
+        sigaddset(&mask, signal);
+    }
+    ::pthread_sigmask(SIG_BLOCK, &mask, &original_mask_);
+    fd_ = ::signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK);
+  }
+  ~SignalQueue() {
+    ::close(fd_);
+    ::pthread_sigmask(SIG_SETMASK, &original_mask_, nullptr);
+  }
+  SignalQueue(const SignalQueue&) = delete;
+  SignalQueue& operator=(const SignalQueue&) = delete;
+
+  int fd() const { return fd_; }
+  const sigset_t& original_mask() const { return original_mask_; }
+  std::optional<signalfd_siginfo> next() {
+    signalfd_siginfo info{};
+    if (::read(fd_, &info, sizeof info) != static_cast<ssize_t>(sizeof info)) return std::nullopt;
+    return info;
+  }
+
+ private:
+  sigset_t original_mask_{};
+  int fd_ = -1;
+};
+
+class Supervisor {
+ public:
+  Supervisor(const ProgramSettings& settings, SignalQueue& signals, FallbackTracker& tracker, StatusReporter& reporter)
+      : settings_(settings), signals_(signals), tracker_(tracker), reporter_(reporter) {}
+
+  int run(ConfigWatcher& watcher) {
+    if (const int failed = start(); failed != 0) return failed;
+    for (;;) {
+      wait_readable({signals_.fd(), watcher.change_fd()}, time_until_next_event());
+      while (const auto signal = signals_.next())
+        handle_signal(*signal);
+      if (auto configs = watcher.take_update()) handle_configs(*std::move(configs));
+      if (group_.exit_status() && !std::exchange(has_handled_exit_, true)) handle_exit();
+      if (group_.exit_status() && !group_.is_empty()) stop();  // the processes that the program has left
+      if (kill_due_ && steady_now() >= *kill_due_) kill();
+      if (group_.is_empty() || (give_up_due_ && steady_now() >= *give_up_due_ && group_.exit_status())) {
+        if (!is_restarting_ || is_shutting_down_) return *group_.exit_status();
+        if (const int failed = start(); failed != 0) return failed;
+      }
+      if (const auto due = next_stage_at(); due && steady_now() >= *due) {
+        tracker_.advance_stage();
+        report();
+      }
+      if (change_due_ && steady_now() >= *change_due_) apply_change();
+    }
+  }
+
+ private:
+  // Returns 0, or an exit status if the program cannot be started.
+  int start() {
+    is_restarting_ = has_sent_stop_signal_ = has_handled_exit_ = false;
+    change_due_.reset();
+    kill_due_.reset();
+    give_up_due_.reset();
+    for (;;) {
+      const EnvMap& variables = tracker_.on_start(steady_now());
+      const auto started = group_.start(settings_.command, build_environ(variables), signals_.original_mask());
+      report();
+      if (started) return 0;
+      const int status = report_start_failure(settings_.command.front(), started.error());
+      if (started.error() != E2BIG || !try_rollback(status)) return status;
+    }
+  }
+
+  void report() {
+    std::vector<ConfigReport> reports = tracker_.reports();
+    // A running process keeps its variables, so its survival of a signal says nothing about them.
+    if (settings_.on_change == ChangeMode::signal)
+      std::erase_if(reports, [](const ConfigReport& entry) { return entry.state != ApplyState::refused; });
+    reporter_.report(reports);
+  }
+
+  std::optional<SteadyTime> next_stage_at() const {
+    if (is_restarting_ || is_shutting_down_ || group_.exit_status()) return std::nullopt;
+    return tracker_.next_stage_at();
+  }
+
+  bool try_rollback(int status) {
+    const bool has_fallback = tracker_.on_exit(status, steady_now());
+    report();
+    if (!has_fallback || settings_.on_change != ChangeMode::restart) return false;
+    if (!tracker_.has_pending_change()) log.warn("starting the program with the last good configs");
+    return true;
+  }
+
+  // A person at the terminal can end the program without a signal to this process.
+  void handle_exit() {
+    if (!is_restarting_ && !is_shutting_down_ && !group_.has_terminal())
+      is_restarting_ = try_rollback(*group_.exit_status());
+  }
+
+  void send_stop_signal(int signal) {
+    group_.signal_all(signal);
+    group_.signal_all(SIGCONT);  // a suspended process does not handle signals
+    has_sent_stop_signal_ |= signal == settings_.stop_signal;
+  }
+
+  // Sends the stop signal only once: many programs take a second one as a request to end without cleaning up.
+  void stop() {
+    if (kill_due_ || give_up_due_) return;
+    if (!has_sent_stop_signal_) send_stop_signal(settings_.stop_signal);
+    kill_due_ = steady_now() + settings_.stop_timeout;
+  }
+
+  void kill() {
+    log.warn("the program did not stop in time; killing it", {{"process", group_.id()}});
+    group_.signal_all(SIGKILL);
+    kill_due_.reset();
+    give_up_due_ = steady_now() + kKillTimeout;
+  }
+
+  milliseconds time_until_next_event() const {
+    if (group_.exit_status()) return kGroupPollInterval;
+    std::optional<SteadyTime> next;
+    for (const std::optional<SteadyTime>& due : {change_due_, kill_due_, next_stage_at()})
+      if (due && (!next || *due < *next)) next = due;
+    if (!next) return kForever;
+    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(*next - steady_now()));
+  }
+
+  void handle_signal(const signalfd_siginfo& info) {
+    const int signal = static_cast<int>(info.ssi_signo);
+    if (signal == SIGCHLD) return group_.reap();
+    if (signal == SIGTTOU) return;  // another process of this job uses the terminal
+    if (is_shutdown_signal(signal)) {
+      is_shutting_down_ = true;
+      return send_stop_signal(signal);
+    }
+    // A request to reload is for the main process: it would end workers that do not expect it.
+    const bool is_from_terminal = info.ssi_code == SI_KERNEL;
+    if (is_from_terminal || signal == SIGTSTP || signal == SIGCONT) return group_.signal_all(signal);
+    group_.signal_leader(signal);
+  }
+
+  void handle_configs(ConfigSet configs) {
+    auto variables = build_program_env(settings_, configs);
+    if (!variables)
+      log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
+    tracker_.submit(std::move(configs), std::move(variables));
+    report();
+    if (!tracker_.has_pending_change() || is_restarting_ || is_shutting_down_) return;  // the next start uses the new values
+    std::uniform_int_distribution<milliseconds::rep> delay(0, settings_.splay.count());
+    std::random_device random;
+    if (!change_due_) change_due_ = steady_now() + milliseconds(delay(random));
+  }
+
+  void apply_change() {
+    change_due_.reset();
+    if (group_.exit_status() || is_shutting_down_ || !tracker_.has_pending_change()) return;
+    if (settings_.on_change == ChangeMode::signal) {
+      log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
+      group_.signal_leader(settings_.change_signal);
+      tracker_.on_start(steady_now());
+      return;
+    }
+    log.info("configs changed; restarting the program");
+    is_restarting_ = true;
+    stop();
+  }
+
+  const ProgramSettings& settings_;
+  SignalQueue& signals_;
+  FallbackTracker& tracker_;
+  StatusReporter& reporter_;
+  ProcessGroup group_;
+  bool is_restarting_ = false, is_shutting_down_ = false, has_sent_stop_signal_ = false, has_handled_exit_ = false;
+  std::optional<SteadyTime> change_due_, kill_due_, give_up_due_;
+};
+
+// Reports why the program cannot start.
+Error refuse_initial_configs(const ProgramSettings& settings, const ServerPool& servers, const InitialConfigs& initial,
+                           Error error) {
+  if (initial.from_disk) return std::move(error).with_advice(errors::AgentFromLastCopy{});
+  FallbackTracker tracker(settings.selectors, {}, std::nullopt);
+  tracker.submit(initial.configs, fail(error));
+  StatusReporter(servers.options()).report(tracker.reports());
+  return error;
+}
+
+// The program replaces this process, so there is no report that it works.
+Result<int> exec_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache) {
+  TRY(const InitialConfigs initial, load_initial_configs(servers, settings.selectors, cache, settings.start_timeout, -1));
+  if (!initial.from_disk) save_or_warn(cache, initial.configs);
+  const auto variables = build_program_env(settings, initial.configs);
+  if (!variables) return fail(refuse_initial_configs(settings, servers, initial, variables.error()));
+  std::vector<std::string> args = settings.command;
+  std::vector<std::string> environment = build_environ(*variables);
+  ::execvpe(args.front().c_str(), make_argv(args).data(), make_argv(environment).data());
+  return report_start_failure(settings.command.front(), errno);
+}
+
+// `variables`: those of `initial`, whose warnings need not be logged again.
+std::optional<FallbackTracker::Candidate> load_last_good(const ProgramSettings& settings, const DiskCache& cache,
+                                                       const ConfigSet& initial, const Result<EnvMap>& variables) {
+  auto configs = cache.load();
+  if (!configs) return std::nullopt;
+  auto cached_env = configs->by_address == initial.by_address ? variables : build_program_env(settings, *configs);
+  if (!cached_env) return std::nullopt;
+  return FallbackTracker::Candidate{.configs = *std::move(configs), .variables = *std::move(cached_env)};
+}
+
+}  // namespace
+
+Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSet& configs) {
+  for (const std::string& selector : settings.selectors) {
+    if (!select_configs(configs, std::vector{selector}).empty()) continue;
+    if (is_prefix_selector(selector)) return fail(errors::AgentPrefixEmpty{.prefix = selector});
+    return fail(errors::AgentConfigNotFound{.name = selector});
+  }
+  TRY(const MergedConfigs merged, merge_configs(configs, settings.selectors, settings.profiles));
+  for (const std::string& warning : merged.warnings)
+    log.warn(warning);
+  // A placeholder has the value that the program gets for that key.
+  PlaceholderOptions options{.use_relaxed_binding = true};
+  const VariableNaming naming{
+      .prefix = settings.variable_prefix, .style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys};
+  if (!settings.override_existing) options.override_naming = naming;
+  const auto resolve = [&](const FlatKeys& written) { return resolve_placeholders_with_env(written, options); };
+  TRY(const FlatKeys keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, resolve));
+  EnvVariables variables = to_env_variables(keys, naming);
+  for (const std::string& warning : variables.warnings)
+    log.warn(warning);
+  if (!settings.override_existing) {
+    std::string preserved;
+    std::erase_if(variables.values, [&](const auto& entry) {
+      if (std::getenv(entry.first.c_str()) == nullptr) return false;
+      preserved += (preserved.empty() ? "" : ", ") + entry.first;
+      return true;
+    });
+    if (!preserved.empty()) log.info("existing variables are not replaced", {{"variables", preserved}});
+  }
+  return std::move(variables.values);
+}
+
+Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache) {
+  if (settings.on_change == ChangeMode::none) return exec_program(settings, servers, cache);
+  // With --restart, only a content with which the program has run is saved. Otherwise, each one is.
+  const bool can_roll_back = settings.on_change == ChangeMode::restart;
+  const DiskCache good_cache = can_roll_back ? cache.last_good_cache() : DiskCache(), latest_cache = can_roll_back ? DiskCache() : cache;
+  SignalQueue signals;
+  const auto load_initial = [&] {
+    return load_initial_configs(servers, settings.selectors, can_roll_back ? good_cache : latest_cache, settings.start_timeout,
+                         signals.fd());
+  };
+  auto initial = load_initial();
+  while (!initial) {
+    const auto signal = signals.next();
+    if (!signal) return fail(std::move(initial).error());
+    const int number = static_cast<int>(signal->ssi_signo);
+    // The others do not end a process. SIGCHLD may come from a child process that is older than this program.
+    if (is_shutdown_signal(number) || number == SIGHUP || number == SIGUSR1 || number == SIGUSR2) return 128 + number;
+    initial = load_initial();
+  }
+  if (!initial->from_disk) save_or_warn(latest_cache, initial->configs);
+  auto variables = build_program_env(settings, initial->configs);
+  auto last_good = load_last_good(settings, good_cache, initial->configs, variables);
+  if (!variables) {
+    if (!last_good || variables.error().code == Code::not_found)
+      return fail(refuse_initial_configs(settings, servers, *initial, variables.error()));
+    log.error("cannot use the new configs; starting with the last good ones", {{"reason", variables.error()}});
+  }
+  FallbackTracker tracker(settings.selectors, good_cache, std::move(last_good));
+  tracker.submit(initial->configs, std::move(variables));
+  StatusReporter reporter(servers.options());
+  ConfigWatcher watcher(servers, reporter, settings.selectors, latest_cache, *std::move(initial));
+  return Supervisor(settings, signals, tracker, reporter).run(watcher);
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,75 @@
+#include "agent/server_pool.h"
+
+#include <random>
+#include <utility>
+
+#include "agent/errors.h"
+#include "agent/logger.h"
+#include "api_client/watch.h"
+
+namespace cc::agent {
+namespace {
+
+void log_staleness(bool all_stale) {
+  if (!all_stale) return log.info("a server is current again");
+  log.warn("all servers that respond are stale; the configs may be out of date");
+}
+
+// Without a response, the certificate of this server can be invalid, and that of the next one valid.
+bool is_server_failure(const api_client::Failover::ResponseResult& response) {
+  return !response || (response->status >= 400 && is_retryable(http::parse_response_error(*response)));
+}
+
+}  // namespace
+
+bool is_retryable(const Error& error) {
+  return error.code == Code::unavailable || error.code == Code::timeout || error.code == Code::exhausted ||
+         error.code == Code::internal || error.code == Code::corruption;
+}
+
+ServerPool::ServerPool(ServerPoolOptions options) : ServerPool(std::move(options), log_staleness) {}
+
+ServerPool::ServerPool(ServerPoolOptions options, api_client::Failover::StaleCallback on_stale)
+    : options_(std::move(options)), failover_(std::random_device()(), std::move(on_stale)) {}
+
+Result<http::Client*> ServerPool::connection() {
+  if (client_) return &*client_;
+  TRY(http::Client created, http::Client::create({.url = options_.urls[failover_.current_server(options_.urls.size())],
+                                             .token_provider = options_.token_source,
+                                             .ca_file = options_.ca_file,
+                                             .cert_file = options_.cert_file,
+                                             .key_file = options_.key_file,
+                                             .timeout = options_.timeout,
+                                             .headers = options_.instance_headers}));
+  const std::scoped_lock lock(mutex_);
+  if (interrupted_) return fail(errors::AgentStopped{});
+  return &client_.emplace(std::move(created));
+}
+
+void ServerPool::disconnect() {
+  if (on_disconnect_) on_disconnect_();
+  const std::scoped_lock lock(mutex_);
+  client_.reset();
+}
+
+void ServerPool::interrupt() {
+  const std::scoped_lock lock(mutex_);
+  interrupted_ = true;
+  if (client_) client_->interrupt();
+}
+
+Result<http::ClientResponse> ServerPool::send(http::ClientRequest request) {
+  request.headers.emplace_back("User-Agent", options_.user_agent);
+  using api_client::Failover;
+  const auto send_once = [&](bool) -> Failover::ResponseResult {
+    TRY(http::Client* const http_client, connection());
+    return http_client->send(request);
+  };
+  TRY(http::ClientResponse response,
+      failover_.send(request.long_poll_timeout.count() == 0 ? Failover::RequestKind::read : Failover::RequestKind::long_poll, options_.urls.size(),
+                    {.send = send_once, .close = [this] { disconnect(); }, .should_fail_over = is_server_failure}));
+  if (response.status >= 400) return fail(api_client::downgrade_stale_auth_error(response, http::parse_response_error(response)));
+  return response;
+}
+
+}  // namespace cc::agent

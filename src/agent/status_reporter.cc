@@ -1,0 +1,160 @@
+#include "agent/status_reporter.h"
+
+#include <algorithm>
+#include <chrono>
+#include <ranges>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "agent/logger.h"
+#include "api_client/call.h"
+#include "contract/cluster/instances.h"
+
+namespace cc::agent {
+namespace {
+
+using std::chrono::milliseconds;
+
+// Longer than a long poll, whose end usually causes the repetition.
+constexpr milliseconds kResultResendInterval{70'000};
+constexpr milliseconds kApplyingResendInterval{2'000};
+constexpr milliseconds kApplyingReportDelay{200};  // most work is done sooner, and needs only one report
+constexpr milliseconds kResendDelay{500};
+constexpr milliseconds kReportTimeout{2'000};
+constexpr milliseconds kReportRetryDelay{1'000};
+
+ServerPoolOptions with_report_timeout(ServerPoolOptions options) {
+  options.timeout = kReportTimeout;
+  return options;
+}
+
+ReportedState to_report_state(ApplyState state) {
+  if (state == ApplyState::applying) return ReportedState::applying;
+  return state == ApplyState::applied ? ReportedState::applied : ReportedState::refused;
+}
+
+// The node would cut the end, where the output of a command usually has the error.
+std::string truncate_reason(std::string_view reason) {
+  constexpr std::string_view kEllipsis = " ... ";
+  constexpr std::size_t kMaxBytes = contract::InstanceReport::kMaxReasonBytes;
+  if (reason.size() <= kMaxBytes) return std::string(reason);
+  const auto is_inside_character = [&](std::size_t offset) { return (static_cast<unsigned char>(reason[offset]) >> 6) == 2; };
+  std::size_t head = kMaxBytes / 3, tail = reason.size() - (kMaxBytes - head - kEllipsis.size());
+  while (head > 0 && is_inside_character(head))
+    --head;
+  while (tail < reason.size() && is_inside_character(tail))
+    ++tail;
+  return fmt::format("{}{}{}", reason.substr(0, head), kEllipsis, reason.substr(tail));
+}
+
+}  // namespace
+
+StatusReporter::StatusReporter(ServerPoolOptions options)
+    : servers_(with_report_timeout(std::move(options)), [](bool) {}), thread_([this] { run(); }) {}
+
+StatusReporter::~StatusReporter() {
+  {
+    std::unique_lock lock(mutex_);
+    is_closing_ = true;
+    changed_.notify_all();
+    changed_.wait_for(lock, kReportTimeout, [this] { return is_stopped_ || !has_unsent_result(); });
+  }
+  servers_.interrupt();
+  thread_.join();
+}
+
+void StatusReporter::report(const std::vector<ConfigReport>& reports) {
+  const SteadyTime now = steady_now();
+  const std::scoped_lock lock(mutex_);
+  std::map<std::string, Entry> next;
+  for (const ConfigReport& item : reports) {
+    const auto known = entries_.find(item.address);
+    const Entry fresh{.report = item, .due_at = item.state == ApplyState::applying ? now + kApplyingReportDelay : now};
+    next.emplace(item.address, known != entries_.end() && known->second.report == item ? known->second : fresh);
+  }
+  entries_ = std::move(next);
+  changed_.notify_all();
+}
+
+void StatusReporter::resend_all() {
+  const SteadyTime soon = steady_now() + kResendDelay;
+  const std::scoped_lock lock(mutex_);
+  for (auto& [address, entry] : entries_)
+    entry.due_at = std::min(entry.due_at, soon);
+  changed_.notify_all();
+}
+
+// requires: the mutex is locked
+bool StatusReporter::has_unsent_result() const {
+  return std::ranges::any_of(entries_, [](const auto& item) {
+    return !item.second.is_sent && item.second.report.state != ApplyState::applying;
+  });
+}
+
+// requires: the mutex is locked
+std::vector<ConfigReport> StatusReporter::take_due_reports() {
+  const SteadyTime now = steady_now();
+  std::vector<ConfigReport> due;
+  for (auto& [address, entry] : entries_) {
+    const bool is_applying = entry.report.state == ApplyState::applying;
+    if (is_closing_ ? entry.is_sent || is_applying : std::max(entry.due_at, retry_at_) > now) continue;
+    entry.due_at = now + (is_applying ? kApplyingResendInterval : kResultResendInterval);
+    due.push_back(entry.report);
+  }
+  return due;
+}
+
+Result<> StatusReporter::send(const std::vector<ConfigReport>& reports) {
+  std::map<std::pair<ApplyState, std::string_view>, std::vector<contract::ReportedConfig>> requests;
+  for (const ConfigReport& item : reports)
+    requests[{item.state, item.reason}].push_back({.address = item.address, .revision = item.revision});
+  // Refusals go first: they are the urgent ones.
+  for (const auto& [status, configs] : std::views::reverse(requests)) {
+    constexpr std::size_t kBatchSize = contract::InstanceReport::kMaxConfigs;
+    for (std::size_t first = 0; first < configs.size(); first += kBatchSize) {
+      const auto batch = std::span(configs).subspan(first, std::min(kBatchSize, configs.size() - first));
+      const contract::InstanceReport body{.state = to_report_state(status.first),
+                                          .reason = truncate_reason(status.second),
+                                          .configs = {batch.begin(), batch.end()}};
+      TRYV(servers_.send(api_client::make_request(contract::kReportInstance, body)));
+    }
+  }
+  return {};
+}
+
+void StatusReporter::run() {
+  std::string logged;
+  std::unique_lock lock(mutex_);
+  while (!is_stopped_) {
+    const bool is_last = is_closing_;
+    const std::vector<ConfigReport> due = take_due_reports();
+    if (due.empty() && !is_last) {
+      SteadyTime next = steady_now() + kResultResendInterval;
+      for (const auto& [address, entry] : entries_)
+        next = std::min(next, entry.due_at);
+      changed_.wait_until(lock, std::max(next, retry_at_));
+      continue;
+    }
+    lock.unlock();
+    const Result<> sent = send(due);
+    // The watcher logs that no server responds.
+    const bool should_retry = !sent && is_retryable(sent.error());
+    if (!sent && !should_retry && std::exchange(logged, sent.error().message) != sent.error().message)
+      log.warn("the server does not accept a report; the work goes on", {{"reason", sent.error()}});
+    lock.lock();
+    if (should_retry) retry_at_ = steady_now() + kReportRetryDelay + servers_.retry_after();
+    for (const ConfigReport& item : due) {
+      const auto entry = entries_.find(item.address);
+      if (entry == entries_.end() || entry->second.report != item) continue;
+      if (should_retry) entry->second.due_at = retry_at_;
+      entry->second.is_sent |= !should_retry;
+    }
+    is_stopped_ = is_last;
+    changed_.notify_all();
+  }
+}
+
+}  // namespace cc::agent

@@ -1,0 +1,53 @@
+// Tells the servers which configs this instance has applied or refused: docs/users/instances.md.
+#pragma once
+
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/clock.h"
+#include "agent/output_tracker.h"
+#include "agent/server_pool.h"
+
+namespace cc::agent {
+
+// Has its own thread and connection, so a report never delays the work, and its failure is only logged. Nodes keep
+// reports in memory, so each is repeated about once a minute; `applying` every two seconds, as a sign of life.
+// Thread-safe.
+class StatusReporter {
+ public:
+  explicit StatusReporter(ServerPoolOptions options);
+  ~StatusReporter();  // waits up to two seconds for results that no server has got yet
+  StatusReporter(const StatusReporter&) = delete;
+  StatusReporter& operator=(const StatusReporter&) = delete;
+
+  // Replaces all earlier reports, and sends those that are new.
+  void report(const std::vector<ConfigReport>& reports);
+  // Sends all of them again soon: a node may have lost them.
+  void resend_all();
+
+ private:
+  struct Entry {
+    ConfigReport report;
+    SteadyTime due_at{};
+    bool is_sent = false;
+  };
+
+  void run();
+  std::vector<ConfigReport> take_due_reports();
+  bool has_unsent_result() const;
+  Result<> send(const std::vector<ConfigReport>& reports);
+
+  ServerPool servers_;
+  std::mutex mutex_;  // protects the next four
+  std::map<std::string, Entry> entries_;
+  SteadyTime retry_at_{};
+  bool is_closing_ = false, is_stopped_ = false;
+  std::condition_variable changed_;
+  std::thread thread_;
+};
+
+}  // namespace cc::agent

@@ -1,0 +1,120 @@
+#include "api_client/watch.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "api_client/errors.h"
+#include "api_client/failover.h"
+
+namespace cc::api_client {
+namespace {
+
+constexpr std::size_t kMaxBodyExcerptBytes = 80;
+
+struct WatchResponse {
+  ChangeBatch batch;
+  WatchPosition node;      // what the node has
+  Revision purged_revision = 0;  // it no longer has the deletions up to this revision
+
+  bool includes(const WatchPosition& known) const {
+    return known.revision == 0 || (node.timeline == known.timeline && node.revision >= known.revision);
+  }
+};
+
+contract::ReadConsistency min_revision_consistency(Revision revision) {
+  if (revision == 0) return {};
+  return {.consistency = {}, .min_revision = std::to_string(revision)};
+}
+
+Result<WatchResponse> watch_once(const RequestSender& send, std::vector<contract::WatchItem>& items, const WatchPosition& after,
+                                 std::chrono::milliseconds max_wait, const contract::ReadConsistency& consistency) {
+  for (contract::WatchItem& item : items)
+    item.revision = after.revision;
+  contract::WatchRequest watch_request{.wait_timeout = format_duration(max_wait), .items = items};
+  if (after.revision != 0) watch_request.timeline = after.timeline;
+  http::ClientRequest request = with_consistency(make_request(contract::kWatch, watch_request), consistency);
+  request.long_poll_timeout = max_wait;
+  TRY(const http::ClientResponse http_response, send(std::move(request)));
+  const auto body = parse_response(contract::kWatch, http_response);
+  // Any other JSON object would be read as "there are no configs".
+  const boost::json::value* const raw_changes =
+      body && body->json.is_object() ? body->json.get_object().if_contains("changes") : nullptr;
+  if (raw_changes == nullptr)
+    return fail(errors::WatchResponseUnexpected{.body = escape_unprintable(http_response.body, kMaxBodyExcerptBytes)});
+  WatchResponse response;
+  response.batch.is_stale = is_stale(http_response);
+  response.node.timeline = http_response.header(contract::kTimelineHeader);
+  response.purged_revision = parse_uint(http_response.header(contract::kPurgedHeader), "revision").value_or(0);
+  response.node.revision = response_revision(http_response).value_or(body->revision);
+  response.batch.position = {.timeline = response.node.timeline, .revision = body->revision};
+  for (std::size_t i = 0; i < body->changes.size(); ++i)
+    response.batch.changes.push_back({body->changes[i], raw_changes->at(i)});
+  return response;
+}
+
+// A config that changes between two pages is in both.
+void keep_latest_per_config(std::vector<ParsedResponse<contract::WatchEvent>>& changes) {
+  std::set<std::string> addresses;
+  std::vector<ParsedResponse<contract::WatchEvent>> latest;
+  for (auto it = changes.rbegin(); it != changes.rend(); ++it)
+    if (addresses.insert(it->address).second) latest.push_back(std::move(*it));
+  std::ranges::reverse(latest);
+  changes = std::move(latest);
+}
+
+// Continues after the first page of a read from revision 0.
+Result<ChangeBatch> read_remaining_pages(const RequestSender& send, std::vector<contract::WatchItem>& items, WatchResponse first) {
+  ChangeBatch snapshot = std::move(first.batch);
+  for (bool has_more = !snapshot.changes.empty(); has_more && snapshot.position.revision < first.node.revision;) {
+    TRY(WatchResponse page, watch_once(send, items, snapshot.position, {}, min_revision_consistency(first.node.revision)));
+    if (!page.includes(first.node)) return fail(errors::ServerOlderThanClient{});
+    has_more = !page.batch.changes.empty();
+    snapshot.position = page.batch.position;
+    std::ranges::move(page.batch.changes, std::back_inserter(snapshot.changes));
+  }
+  keep_latest_per_config(snapshot.changes);
+  snapshot.is_snapshot = true;
+  return snapshot;
+}
+
+// For a node that lacks what the client has. It may only be behind, or not yet restored: the leader decides.
+Result<ChangeBatch> read_strong_snapshot(const RequestSender& send, std::vector<contract::WatchItem>& items, const WatchResponse& previous) {
+  if (previous.batch.is_stale) return fail(errors::ServerOlderThanClient{});
+  TRY(WatchResponse first, watch_once(send, items, {}, {}, {.consistency = "strong", .min_revision = {}}));
+  return read_remaining_pages(send, items, std::move(first));
+}
+
+}  // namespace
+
+Result<ChangeBatch> read_snapshot(const RequestSender& send, std::vector<contract::WatchItem> items,
+                                    const WatchPosition& known) {
+  TRY(WatchResponse first, watch_once(send, items, {}, {}, {}));
+  if (!first.includes(known)) return read_strong_snapshot(send, items, first);
+  return read_remaining_pages(send, items, std::move(first));
+}
+
+Result<ChangeBatch> wait_for_changes(const RequestSender& send, std::vector<contract::WatchItem> items, const WatchPosition& after,
+                                  std::chrono::milliseconds max_wait, Revision min_revision) {
+  TRY(WatchResponse response, watch_once(send, items, after, max_wait, min_revision_consistency(min_revision)));
+  if (after.revision != 0 && after.revision < response.purged_revision) return read_snapshot(send, std::move(items), after);
+  // A stale node of the same timeline that is behind has no changes for the client. That is not an error.
+  if (response.includes(after) || (response.batch.is_stale && response.node.timeline == after.timeline))
+    return std::move(response.batch);
+  return read_strong_snapshot(send, items, response);
+}
+
+Error downgrade_stale_auth_error(const http::ClientResponse& response, Error error) {
+  if (is_stale(response) && (response.status == 401 || response.status == 403)) error.code = Code::unavailable;
+  return error;
+}
+
+bool has_timeline_changed(const WatchPosition& before, const WatchPosition& after) {
+  return !before.timeline.empty() && before.timeline != after.timeline;  // a new one has no id at first
+}
+
+}  // namespace cc::api_client

@@ -1,9 +1,0 @@
-#include "base/test_source.h"
-
-namespace cc {
-
-std::filesystem::path source_path(std::string_view relative) {
-  return std::filesystem::path(CC_SOURCE_DIR) / relative;
-}
-
-}  // namespace cc

@@ -1,0 +1,35 @@
+// Keeps the revisions of an exported folder up to date (directory_manifest.h), so that changes made with the folder are
+// not conflicts later. All functions do nothing for a folder that was not exported from `scope`, and for other files.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/system/file.h"
+#include "cli/session.h"
+#include "contract/configs/import_export.h"
+
+namespace cc::cli {
+
+// After an import: the imported revisions are the new base. `import_result`: the response of the server.
+Result<> record_imported_revisions(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result);
+
+// After a change request: the proposed contents become the base when they are published, see refresh_base_revisions().
+// `import_result`: the response to the dry run of the import.
+Result<> record_proposed_changes(const Path& directory, std::string_view scope, const contract::ImportResponse& import_result);
+
+struct DraftDigest {
+  std::string address;
+  Format format = Format::text;
+  std::string md5;
+};
+// The same after saving drafts.
+Result<> record_saved_drafts(const Path& directory, std::string_view scope, const std::vector<DraftDigest>& drafts);
+
+// Must be called before the revisions are used. If proposed contents were published since, the folder is based on these
+// releases.
+Result<> refresh_base_revisions(Session& session, const Path& directory);
+
+}  // namespace cc::cli

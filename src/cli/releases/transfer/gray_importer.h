@@ -1,0 +1,44 @@
+// Gray releases of a running Apollo or Nacos run here as long as they run there, unless somebody changes them here.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "cli/releases/transfer/import_mark_store.h"
+#include "cli/session.h"
+#include "importers/source.h"
+#include "contract/configs/import_export.h"
+#include "model/gray.h"
+
+namespace cc::cli {
+
+// Prints each change to standard error. For a dry run, it only prints.
+class GrayReleaseImporter {
+ public:
+  static Result<GrayReleaseImporter> create(Session& session, ImportMarkStore& marks, const std::string& environment, bool force);
+
+  // Starts, changes and abandons those of one config. Returns conflict if one of the same name was started here.
+  Result<> sync(const ConfigAddress& address, const std::vector<importers::SourceGrayRelease>& desired, bool is_secret);
+  std::size_t change_count() const { return change_count_; }
+
+ private:
+  GrayReleaseImporter(Session& session, ImportMarkStore& marks, bool force) : session_(session), marks_(marks), force_(force) {}
+  bool is_locally_modified(const std::string& mark, Revision current_revision) const;
+  Result<> upsert(const ConfigAddress& address, const importers::SourceGrayRelease& gray, bool is_secret);
+  Result<> abandon(const ConfigAddress& address, const GrayRelease& gray);
+
+  Session& session_;
+  ImportMarkStore& marks_;
+  bool force_;
+  std::map<std::string, std::map<std::string, GrayRelease>> running_;  // by config and name
+  std::size_t change_count_ = 0;
+};
+
+// For the `configs` in the `import_result` of an import. An error names the config; the import can then be repeated.
+Result<> import_gray_releases(Session& session, const std::string& product, const std::string& environment,
+                      const std::vector<importers::SourceConfig>& configs, const contract::ImportResponse& import_result, bool force);
+
+}  // namespace cc::cli

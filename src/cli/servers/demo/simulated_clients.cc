@@ -1,0 +1,150 @@
+#include "cli/servers/demo/simulated_clients.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <stop_token>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/async/interruptible_sleep.h"
+#include "base/text/text.h"
+#include "cli/i18n.h"
+#include "api_client/call.h"
+#include "contract/change_requests/change_requests.h"
+#include "contract/cluster/instances.h"
+#include "contract/configs/watch.h"
+
+namespace cc::cli::demo {
+namespace {
+
+struct ReceivedConfig {
+  std::string etag{};
+  Revision revision = 0;
+  std::string refusal{};   // why the instance does not use it; empty: it does
+  std::string message{};  // about it, for the terminal
+};
+
+struct SimulatedInstance {
+  ExampleInstance spec;
+  http::Client server;
+  Revision revision = 0;
+  std::map<std::string, ReceivedConfig> configs{};  // by key
+};
+
+ReceivedConfig evaluate_config(const ExampleInstance& instance, const std::string& address,
+                            const http::ClientResponse& config) {
+  ReceivedConfig received{.etag = std::string(config.header("ETag")),
+                          .revision = parse_uint(config.header("X-Config-Revision"), "revision").value_or(0)};
+  for (const auto& [text, reason] : instance.refusal_rules)
+    if (config.body.contains(text)) received.refusal = reason;
+  const std::string_view gray = config.header("X-Config-Gray");
+  if (!received.refusal.empty()) {
+    received.message = tr("{} refuses the new content of {}: {}", instance.name, address, received.refusal);
+  } else if (gray.empty()) {
+    received.message = tr("{} has release {} of {}", instance.name, config.header("X-Config-Version"), address);
+  } else {
+    received.message = tr("{} has the gray release {} of {}", instance.name, gray, address);
+  }
+  return received;
+}
+
+// Waits for changes, reads the changed configs, and reports on all: a node keeps reports only in memory.
+Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event) {
+  constexpr std::chrono::seconds kLongPollTimeout{60};
+  http::ClientRequest watch = api_client::make_request(
+      contract::kWatch, {.wait_timeout = fmt::format("{}s", kLongPollTimeout.count()),
+                         .items = {{.prefix = instance.spec.environment + "/", .revision = instance.revision}}});
+  watch.long_poll_timeout = kLongPollTimeout;
+  TRY(const http::ClientResponse response, instance.server.send(watch));
+  TRY(const auto changed, api_client::parse_response(contract::kWatch, response));
+  for (const contract::WatchEvent& change : changed.changes) {
+    if (change.deleted) {
+      instance.configs.erase(change.address);
+    } else {
+      instance.configs.try_emplace(change.address);
+    }
+  }
+
+  for (auto& [address, received] : instance.configs) {
+    http::ClientRequest read;
+    read.target = "/v1/configs/" + percent_encode(address, true);
+    if (!received.etag.empty()) read.headers.emplace_back("If-None-Match", received.etag);
+    TRY(const http::ClientResponse config, instance.server.send(read));
+    if (config.status == 200) {
+      const ReceivedConfig before = std::exchange(received, evaluate_config(instance.spec, address, config));
+      if (received.message != before.message) on_event(received.message);
+    } else if (config.status != 304) {
+      continue;  // the next watch tells of its deletion
+    }
+    TRYV(api_client::call(instance.server, contract::kReportInstance,
+                      {.state = received.refusal.empty() ? ReportedState::applied : ReportedState::refused,
+                       .reason = received.refusal,
+                       .configs = {{.address = address, .revision = received.revision}}}));
+  }
+  instance.revision = changed.revision;
+  return {};
+}
+
+struct SimulatedReviewer {
+  std::string name;
+  http::Client server;
+  std::set<std::pair<std::uint64_t, Timestamp>> attempted{};  // number and time of update: a refused approval is not repeated
+};
+
+Result<> approve_demo_requests(SimulatedReviewer& reviewer, const EventCallback& on_event) {
+  contract::ChangeRequestQuery query;
+  query.filter.status = "open";
+  TRY(const auto open, api_client::call(reviewer.server, contract::kListChangeRequests, query));
+  for (const ChangeRequest& request : open.items) {
+    if (!std::ranges::count(request.authors, kDemoUser) || std::ranges::count(request.approvals, reviewer.name) ||
+        !reviewer.attempted.emplace(request.number, request.updated_at).second)
+      continue;
+    TRYV(api_client::call(reviewer.server, contract::kReviewChangeRequest,
+                      {.request = contract::make_change_request_ref(request.number, request.revision),
+                       .verdict = "approve",
+                       .text = "In the demo, I approve all your changes automatically."}));
+    on_event(tr("{} has approved change request {}", reviewer.name, request.number));
+  }
+  return {};
+}
+
+// Repeats `step`, also after an error: the visitor may revoke an access key or disable a user.
+template <class Actor>
+std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventCallback&), std::chrono::seconds interval,
+                         const EventCallback& on_event) {
+  return std::jthread([actor = std::move(actor), step, interval, on_event](const std::stop_token& stop) mutable {
+    constexpr std::chrono::seconds kErrorBackoff{10};
+    const std::stop_callback interrupt(stop, [&] { actor.server.interrupt(); });
+    while (!stop.stop_requested())
+      interruptible_sleep(step(actor, on_event) ? interval : kErrorBackoff, stop);
+  });
+}
+
+}  // namespace
+
+Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const LoadedExample& example,
+                                               const EventCallback& on_event) {
+  using std::chrono::seconds;
+  std::vector<std::jthread> threads;
+  http::ClientOptions options;
+  options.url = url;
+  options.bearer_token = example.reviewer_token;
+  TRY(http::Client reviewer_client, http::Client::create(options));
+  threads.push_back(start_actor_loop(SimulatedReviewer{example.reviewer, std::move(reviewer_client)},
+                                approve_demo_requests, seconds(2), on_event));
+  for (const ExampleInstance& spec : example.instances) {
+    options.bearer_token = spec.access_key;
+    options.headers = {{"X-Config-Instance", spec.name}, {"User-Agent", "demo"}};
+    TRY(http::Client instance_client, http::Client::create(options));
+    SimulatedInstance instance{spec, std::move(instance_client)};
+    TRYV(poll_changes(instance, [](const std::string&) {}));
+    threads.push_back(start_actor_loop(std::move(instance), poll_changes, seconds(0), on_event));
+  }
+  return threads;
+}
+
+}  // namespace cc::cli::demo

@@ -1,1 +1,0 @@
-cc_library(client)

@@ -1,0 +1,94 @@
+#include "contract/configs/import_export.h"
+
+namespace cc::contract {
+namespace {
+
+RecordDescriptor describe_import_params(const FieldBuilder<ImportParams>& application) {
+  return make_record(
+      TypeTag<ImportParams>(), {}, environment_path_param<&ImportParams::environment>(), application, raw_body<&ImportParams::zip>(),
+      comment_query_param<&ImportParams::comment>(), force_query_param<&ImportParams::force>(),
+      query_param<&ImportParams::migration>("migration",
+                                   "The zip has the configs of another product. Configs that have changed only here "
+                                   "since their last migration are kept. Without force, the response is 412 if one has "
+                                   "changed on both sides, or differs and was never migrated"),
+      query_param<&ImportParams::source>("source",
+                                "With migration: apollo, nacos, consul or spring, followed by a colon and the part "
+                                "being imported, as in nacos:public. A config that came from another source is a "
+                                "conflict. Required for the members release and earlier of .config-center.json"),
+      query_param<&ImportParams::skip_conflicts>("skip_conflicts",
+                                        "With migration: skip and name the conflicts, and import the rest"));
+}
+
+}  // namespace
+
+RecordDescriptor describe(TypeTag<ExportApplicationRequest> tag) {
+  return make_record(tag, {}, environment_path_param<&ExportApplicationRequest::environment>(),
+                application_path_param<&ExportApplicationRequest::application>());
+}
+
+RecordDescriptor describe(TypeTag<ImportEnvironmentRequest> tag) {
+  static const RecordDescriptor kDescriptor = describe_import_params(ignored_member<&ImportParams::application>());
+  return make_record(tag, {}, flattened_member<&ImportEnvironmentRequest::params>(kDescriptor), dry_run_query_param<&ImportEnvironmentRequest::dry_run>());
+}
+
+RecordDescriptor describe(TypeTag<ImportApplicationRequest> tag) {
+  static const RecordDescriptor kDescriptor = describe_import_params(application_path_param<&ImportParams::application>());
+  return make_record(tag, {}, flattened_member<&ImportApplicationRequest::params>(kDescriptor), dry_run_query_param<&ImportApplicationRequest::dry_run>());
+}
+
+RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
+  using T = ImportedConfig;
+  return make_record(
+      tag, {}, member<&T::address>("key"), member<&T::release_number>("version", "Absent while it is rolling out").omit_empty(),
+      member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
+      warnings_member<&T::warnings>(),
+      member<&T::gray_releases>("gray_releases",
+                                "The names of the gray releases of the config: their instances do not get "
+                                "this release. Absent if there are none")
+          .omit_empty(),
+      member<&T::unchanged>("unchanged", "Whether the config was skipped because it is unchanged"),
+      member<&T::format>("format").schema(R"({"$ref": "#/components/schemas/Format"})"), rollout_skip_reason_member<&T::rollout_skip_reason>(),
+      member<&T::plaintext_secrets>("plain_secrets", "The first passwords in clear text; absent if none was found")
+          .omit_empty());
+}
+
+RecordDescriptor describe(TypeTag<ImportConflict> tag) {
+  return make_record(tag, {}, member<&ImportConflict::address>("key"), member<&ImportConflict::error>("why"));
+}
+
+RecordDescriptor describe(TypeTag<ImportResponse> tag) {
+  using T = ImportResponse;
+  return make_record(
+      tag,
+      {.name = "Imported",
+       .description = "What an import did, or would do",
+       .example = R"({"revision": 42, "published": [{"key": "prod/order-service/default/application.yaml",
+         "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+         "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "unchanged": false,
+         "format": "yaml"}], "deleted": [], "left_out": [], "as_text": [], "compared": true})"},
+      member<&T::revision>("revision", "The revision of the commit; the latest one if nothing changed"),
+      member<&T::published>("published"),
+      member<&T::deleted>("deleted", "The deleted configs, which .config-center.json marks as removed"),
+      member<&T::skipped_files>("left_out", "Skipped files of operating systems, such as .DS_Store"),
+      member<&T::imported_as_text>("as_text", "The configs that contain JSON with comments, and were published as text"),
+      member<&T::revisions_compared>("compared",
+                           "Whether the revisions in the zip were compared: it was exported from the same place in the "
+                           "same cluster of nodes"),
+      member<&T::retained>("kept", "With migration: the configs that were skipped, because they have changed only here"),
+      member<&T::rejection>("refused",
+                          "Only in a dry run: why the import would be refused, such as a missing permission, approvals "
+                          "or a freeze time. A change request may be possible"),
+      emergency_member<&T::emergency>(), rollout_member<&T::rollout>(),
+      member<&T::conflicts>("conflicts", "With skip_conflicts: the configs that were skipped").omit_empty(),
+      member<&T::other_sources>("other_sources", "The other parts of the product from which configs came to this place")
+          .omit_empty(),
+      member<&T::imported_history_count>("earlier_releases", "The number of earlier releases that entered the history")
+          .omit_empty(),
+      member<&T::skipped_history_count>(
+          "history_left_out",
+          "The number of earlier releases left out of the history: they are too large, have no timestamp or belong to "
+          "a rollout, or the caller does not administer their application")
+          .omit_empty());
+}
+
+}  // namespace cc::contract

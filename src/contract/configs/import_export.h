@@ -1,0 +1,142 @@
+// Export and import of a whole environment or application as a zip.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/configs/check.h"
+#include "contract/configs/publish_response.h"
+#include "contract/scopes/environments.h"
+
+namespace cc::contract {
+
+struct ExportApplicationRequest {
+  std::string environment, application;
+};
+RecordDescriptor describe(TypeTag<ExportApplicationRequest>);
+
+struct ImportParams {
+  std::string environment, application;  // application "": the top-level folders of the zip are applications
+  std::string zip;
+  std::string comment;
+  bool force = false;      // also replaces configs that have changed since the export, and accepts blank files
+  bool migration = false;  // the zip has the configs of another product, which may have been imported before
+  std::string source{};    // of a migration: model/migration.h
+  bool skip_conflicts = false;
+};
+
+// The two requests differ in their paths.
+struct ImportEnvironmentRequest {
+  ImportParams params;
+  bool dry_run = false;
+};
+RecordDescriptor describe(TypeTag<ImportEnvironmentRequest>);
+struct ImportApplicationRequest {
+  ImportParams params;
+  bool dry_run = false;
+};
+RecordDescriptor describe(TypeTag<ImportApplicationRequest>);
+
+struct ImportedConfig {
+  std::string address;
+  ReleaseNumber release_number = 0;
+  Revision revision = 0;
+  std::string md5, sha256;
+  std::vector<Warning> warnings;
+  std::vector<std::string> gray_releases;
+  bool unchanged = false;
+  std::string format;
+  std::string rollout_skip_reason{};
+  std::vector<PlaintextSecret> plaintext_secrets{};
+};
+RecordDescriptor describe(TypeTag<ImportedConfig>);
+
+struct ImportConflict {
+  std::string address;
+  Error error;
+};
+RecordDescriptor describe(TypeTag<ImportConflict>);
+
+struct ImportResponse {
+  Revision revision = 0;
+  std::vector<ImportedConfig> published;
+  std::vector<std::string> deleted, skipped_files, imported_as_text;
+  bool revisions_compared = false;
+  std::optional<std::vector<std::string>> retained;
+  std::optional<Error> rejection;
+  bool emergency = false;
+  std::optional<RolloutStatus> rollout{};
+  std::vector<ImportConflict> conflicts{};
+  std::vector<std::string> other_sources{};
+  std::uint64_t imported_history_count = 0, skipped_history_count = 0;
+};
+RecordDescriptor describe(TypeTag<ImportResponse>);
+
+inline constexpr std::string_view kZipContent = R"({
+  "application/zip": {"schema": {"type": "string", "format": "binary"}},
+  "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}})";
+inline constexpr std::string_view kZipBody = R"({"required": true,
+  "description": "The zip. Other content types are accepted, too.",
+  "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
+inline constexpr SuccessResponse kImportSuccess{200, "All changes were published in one commit; unchanged configs were skipped"};
+
+inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
+    {.path = "/v1/export/{env}",
+     .id = "exportEnvironment",
+     .tag = "Moving",
+     .summary = "Export an environment",
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .successes = {{{200,
+                     "A zip with the published configs that the caller may read, as <application>/<cluster>/<name>. "
+                     "Its file .config-center.json contains their formats and revisions, and which ones are secret.",
+                     {},
+                     {},
+                     kZipContent}}},
+     .extra_errors = {404, 413}}};
+
+inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplication{
+    {.path = "/v1/export/{env}/{app}",
+     .id = "exportApplication",
+     .tag = "Moving",
+     .summary = "Export an application in an environment",
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .successes = {{{200,
+                     "A zip with the published configs that the caller may read, as <cluster>/<name>. Its file "
+                     ".config-center.json contains their formats and revisions, and which ones are secret.",
+                     {},
+                     {},
+                     kZipContent}}},
+     .extra_errors = {404, 413}}};
+
+inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvironment{
+    {.method = Method::post,
+     .path = "/v1/import/{env}",
+     .id = "importEnvironment",
+     .tag = "Moving",
+     .summary = "Import an environment",
+     .description =
+         "The body is a zip with <application>/<cluster>/<name>, and optionally with the file .config-center.json of "
+         "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
+     .features = kIdempotencyKey | kEmergency | kPipeline,
+     .raw_body_spec = kZipBody,
+     .successes = {kImportSuccess, kRolloutStartedResponse},
+     .extra_errors = {404, 412}}};
+
+inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportApplication{
+    {.method = Method::post,
+     .path = "/v1/import/{env}/{app}",
+     .id = "importApplication",
+     .tag = "Moving",
+     .summary = "Import an application in an environment",
+     .description =
+         "The body is a zip with <cluster>/<name>, and optionally with the file .config-center.json of an export, "
+         "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
+     .features = kIdempotencyKey | kEmergency | kPipeline,
+     .raw_body_spec = kZipBody,
+     .successes = {kImportSuccess, kRolloutStartedResponse},
+     .extra_errors = {404, 412}}};
+
+}  // namespace cc::contract

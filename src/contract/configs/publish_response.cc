@@ -1,0 +1,208 @@
+#include "contract/configs/publish_response.h"
+
+#include <boost/json.hpp>
+
+#include "base/error_json.h"
+#include "base/text/text.h"
+#include "contract/configs/errors.h"
+
+namespace cc::contract {
+namespace {
+
+constexpr std::string_view kSeverities = R"({"enum": ["error", "warning", "note"]})";
+constexpr std::string_view kLineTextDescription = "The line; if it is long, the part around the column";
+constexpr std::string_view kSuggestionDescription = "A notation that all parsers read in the same way; can be empty";
+constexpr std::string_view kFixableDescription = "Whether `config-center lint --fix` corrects it";
+
+Result<Error> decode_embedded_error(const json::object& input) {
+  if (auto error = error_from_json(input)) return *std::move(error);
+  return fail(errors::EmbeddedErrorIncomplete{});
+}
+
+json::object embedded_error_schema(json::object&) {
+  return json::parse(R"({"type": "object", "required": ["code", "message"], "properties": {
+    "code": {"type": "string"}, "message": {"type": "string"}, "reason": {"type": "string"},
+    "values": {"type": "object", "additionalProperties": true}, "details": {"type": "object"}}})")
+      .as_object();
+}
+
+json::object validation_failure_schema(json::object& named_schemas) {
+  json::object schema = json::parse(R"({"type": "object", "description": "Why it is invalid", "required": ["message"],
+    "properties": {"message": {"type": "string"}, "sentence": {}, "line": {"type": "integer", "minimum": 1},
+      "column": {"type": "integer", "minimum": 1}, "reason": {"type": "string"},
+      "problems": {"type": "array", "description": "All problems, if there are several", "items": {"type": "object",
+        "required": ["line", "column", "reason"], "properties": {"line": {"type": "integer", "minimum": 1},
+          "column": {"type": "integer", "minimum": 1}, "reason": {"type": "string"}}}}}})")
+                            .as_object();
+  schema["properties"].at("sentence") = get_codec(TypeTag<WireMessage>()).schema(named_schemas);
+  return schema;
+}
+
+Warning to_warning(const lint::Problem& finding) {
+  return {.severity = std::string(to_string(finding.severity)),
+          .code = std::string(finding.code),
+          .line = finding.line,
+          .column = finding.column,
+          .text = escape_unprintable(finding.line_text),
+          .message = finding.message,
+          .interpretations = finding.interpretations,
+          .suggestion = finding.suggestion,
+          .fixable = finding.fix.has_value(),
+          .localized = finding.localized_message.transform(
+              [](const LocalizedMessage& localized) { return WireMessage{std::string(localized.reason), localized.values}; })};
+}
+
+}  // namespace
+
+const Codec& get_codec(TypeTag<Error>) {
+  return converting_codec<Error, json::object, error_to_json, decode_embedded_error>(embedded_error_schema);
+}
+
+const Codec& get_codec(TypeTag<ValidationFailure>) {
+  return converting_codec<ValidationFailure, json::object, [](const ValidationFailure& failure) { return error_to_problem_json(failure.error); },
+                   [](const json::object& input) { return Result<ValidationFailure>(ValidationFailure{error_from_problem_json(input)}); }>(
+      validation_failure_schema);
+}
+
+RecordDescriptor describe(TypeTag<lint::Interpretation> tag) {
+  return make_record(tag, {}, member<&lint::Interpretation::parsers>("readers"),
+                member<&lint::Interpretation::value>("reads", "What these parsers read, or: refused"));
+}
+
+RecordDescriptor describe(TypeTag<Warning> tag) {
+  using T = Warning;
+  return make_record(tag,
+                {.name = "Warning",
+                 .description = "Common parsers refuse the content, read it differently, or read it differently than "
+                                "it looks. For secret configs, the text is omitted."},
+                member<&T::severity>("severity").schema(kSeverities),
+                member<&T::code>("code", "The rule, as in `config-center lint`: yaml-leading-zero"),
+                member<&T::line>("line").schema(kMinimumOneSchema),
+                member<&T::column>("column", "The column, in characters").schema(kMinimumOneSchema),
+                member<&T::text>("text", kLineTextDescription), member<&T::message>("message"),
+                member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
+                member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("sentence"));
+}
+
+std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings) {
+  std::vector<Warning> warnings;
+  warnings.reserve(findings.size());
+  for (const lint::Problem& finding : findings)
+    warnings.push_back(to_warning(finding));
+  return warnings;
+}
+
+RecordDescriptor describe(TypeTag<WireMessage> tag) {
+  return make_record(
+      tag,
+      {.name = "Sentence",
+       .description = "The message in language-independent form: the reason and the values of its error"},
+      member<&WireMessage::reason>("reason", "Names this error, for programs and translations. New releases add reasons"),
+      member<&WireMessage::values>(
+          "values",
+          R"(The values in the message for this reason: strings, numbers, lists, and causes as {"reason","values"})")
+          .schema(R"({"additionalProperties": true})"));
+}
+
+RecordDescriptor describe(TypeTag<Problem> tag) {
+  using T = Problem;
+  return make_record(tag, {.name = "Problem"}, member<&T::severity>("severity").schema(kSeverities),
+                member<&T::code>("code",
+                                 "The rule, as in `config-center lint`: yaml-leading-zero. This, text, readings, write "
+                                 "and fixable are present if the problem concerns the content.")
+                    .omit_empty(),
+                member<&T::line>("line", "Absent if the problem concerns the whole content").schema(kMinimumOneSchema),
+                member<&T::column>("column", "The column, in characters").schema(kMinimumOneSchema),
+                member<&T::text>("text", kLineTextDescription),
+                member<&T::message>("message", "The message, as for publishing"), member<&T::interpretations>("readings"),
+                member<&T::suggestion>("write", kSuggestionDescription), member<&T::fixable>("fixable", kFixableDescription),
+                member<&T::localized>("sentence"),
+                member<&T::reason>("reason", "The message without the config and the position"));
+}
+
+Problem make_problem(bool is_error, const Error& error, std::string reason, const std::optional<lint::Problem>& finding) {
+  Problem problem{.severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason)};
+  if (!error.reason.empty()) problem.localized = WireMessage{std::string(error.reason), error.values};
+  if (!finding) return problem;
+  Warning warning = to_warning(*finding);
+  problem.severity = std::move(warning.severity);
+  problem.code = std::move(warning.code);
+  problem.line = warning.line;
+  problem.column = warning.column;
+  problem.text = std::move(warning.text);
+  problem.interpretations = std::move(warning.interpretations);
+  problem.suggestion = std::move(warning.suggestion);
+  problem.fixable = warning.fixable;
+  return problem;
+}
+
+Error to_error(const Problem& problem) {
+  return error_from_problem_json(to_json(problem));
+}
+
+RecordDescriptor describe(TypeTag<PublishResponse> tag) {
+  using T = PublishResponse;
+  return make_record(
+      tag,
+      {.name = "Published",
+       .description = "The new release",
+       .example = R"({"key": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
+         "md5": "0cc175b9c0f1b6a831c399e269772661",
+         "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"})"},
+      member<&T::address>("key"),
+      member<&T::release_number>("version", "Absent while it is rolling out").omit_empty().schema(kMinimumOneSchema),
+      member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
+      member<&T::unchanged>(
+          "unchanged",
+          "true: this content is already published, and no release was created; force=true creates one anyway")
+          .omit_empty(),
+      warnings_member<&T::warnings>(),
+      member<&T::gray_releases>("gray_releases",
+                                "The names of the gray releases of the config: their instances do not get this "
+                                "release. Absent if there are none")
+          .omit_empty(),
+      member<&T::deleted>("deleted", "Among the changes of a commit: whether the config was deleted"),
+      emergency_member<&T::emergency>(),
+      member<&T::grouped_configs>(
+          "together_with",
+          "For a promoted gray release: the other configs of its group, which were published in the same commit")
+          .omit_empty(),
+      rollout_skip_reason_member<&T::rollout_skip_reason>(), rollout_member<&T::rollout>());
+}
+
+RecordDescriptor describe(TypeTag<CommitResponse> tag) {
+  using T = CommitResponse;
+  return make_record(tag,
+                {.name = "Committed",
+                 .description = "The changes of one commit",
+                 .example = R"({"revision": 42, "published": [{"key": "prod/order-service/default/application.yaml",
+                   "version": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
+                   "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb", "deleted": false}]})"},
+                member<&T::revision>("revision"), member<&T::published>("published"), emergency_member<&T::emergency>(),
+                rollout_member<&T::rollout>());
+}
+
+RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
+  using T = DeleteConfigResponse;
+  return make_record(tag,
+                {.name = "Deleted",
+                 .description = "The config was deleted; its history is kept",
+                 .example = R"({"key": "prod/order-service/default/application.yaml", "revision": 43, "version": 3})"},
+                member<&T::address>("key"),
+                member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
+                member<&T::release_number>("version", "The number of the last release before the deletion"),
+                emergency_member<&T::emergency>());
+}
+
+RecordDescriptor describe(TypeTag<WatchEvent> tag) {
+  using T = WatchEvent;
+  return make_record(tag, {.name = "Change", .description = "A change sent to watchers: a new release, or a deletion"},
+                member<&T::address>("key"), member<&T::revision>("revision"), member<&T::release_number>("version"),
+                member<&T::format>("format"), member<&T::secret>("secret"), md5_member<&T::md5>(),
+                sha256_member<&T::sha256>(), member<&T::size>("size"), member<&T::deleted>("deleted"),
+                member<&T::gray_name>(
+                    "gray", "The gray release that this instance gets; absent: the content published for all instances")
+                    .omit_empty());
+}
+
+}  // namespace cc::contract

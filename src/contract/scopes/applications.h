@@ -1,0 +1,151 @@
+// Applications and their clusters.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "contract/common.h"
+#include "contract/identity/dependent_resource.h"
+
+namespace cc::contract {
+
+RecordDescriptor describe(TypeTag<Application>);
+
+struct ApplicationRef {
+  std::string name;
+};
+RecordDescriptor describe(TypeTag<ApplicationRef>);
+
+// Absent members stay as they are.
+struct PutApplicationRequest {
+  std::string name;
+  std::optional<std::string> team{}, description{};
+  std::optional<std::vector<std::string>> parsers{};
+  std::optional<ConfigTeams> config_teams{};                    // other configs keep theirs; an empty team: none
+  std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
+};
+RecordDescriptor describe(TypeTag<PutApplicationRequest>);
+
+inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
+    {.path = "/v1/applications",
+     .id = "listApplications",
+     .tag = "Places",
+     .summary = "List applications",
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .successes = {{{200,
+                     "The applications in which the caller may read at least one config, by name. A page can be "
+                     "shorter than its limit."}}},
+     .excluded_statuses = {403}}};
+
+inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path = "/v1/applications/{app}",
+                                                                           .id = "readApplication",
+                                                                           .tag = "Places",
+                                                                           .summary = "Read an application",
+                                                                           .features = kConsistency,
+                                                                           .auth = AuthPolicy::allow_anonymous_read,
+                                                                           .successes = {{{200, "The application"}}},
+                                                                           .extra_errors = {404}}};
+
+inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
+    {.method = Method::put,
+     .path = "/v1/applications/{app}",
+     .id = "putApplication",
+     .tag = "Places",
+     .summary = "Create or change an application",
+     .features = kMutation,
+     .successes = {{{200, "The application was changed"}, {201, "The application was created"}}},
+     .extra_errors = {404, 409}}};
+
+struct DeleteApplicationRequest {
+  std::string name;
+  bool with_configs = false;
+  std::optional<Revision> preview_revision{};
+};
+RecordDescriptor describe(TypeTag<DeleteApplicationRequest>);
+
+struct ConfigUsage {
+  std::string address;
+  std::uint64_t instances = 0;
+};
+RecordDescriptor describe(TypeTag<ConfigUsage>);
+
+struct DeleteApplicationResponse {
+  std::string name;
+  Revision revision = 0;
+  std::vector<DependentResource> dependents{};
+  std::vector<ConfigUsage> configs_in_use{};
+  bool instances_incomplete = false;
+};
+RecordDescriptor describe(TypeTag<DeleteApplicationResponse>);
+
+inline constexpr Operation<DeleteApplicationRequest, DeleteApplicationResponse> kDeleteApplication{
+    {.method = Method::delete_,
+     .path = "/v1/applications/{app}",
+     .id = "deleteApplication",
+     .tag = "Places",
+     .summary = "Delete an application",
+     .description =
+         "Also deletes its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
+         "dry run with `with_configs` returns the preview, with status 200.",
+     .features = kMutation | kEmergency,
+     .successes = {{{200, "What was deleted, or would be deleted"}}},
+     .extra_errors = {404, 412}}};
+
+RecordDescriptor describe(TypeTag<Cluster>);
+
+struct ListClustersRequest {
+  std::string environment, application;  // empty: any
+  PageRequest page{};
+};
+RecordDescriptor describe(TypeTag<ListClustersRequest>);
+
+struct ClusterRef {
+  std::string environment, application, name;
+};
+RecordDescriptor describe(TypeTag<ClusterRef>);
+
+struct PutClusterRequest {
+  ClusterRef cluster;
+  std::optional<std::string> description{};
+};
+RecordDescriptor describe(TypeTag<PutClusterRequest>);
+
+struct DeleteClusterResponse {
+  std::string environment, application, cluster;
+  Revision revision = 0;
+};
+RecordDescriptor describe(TypeTag<DeleteClusterResponse>);
+
+inline constexpr Operation<ListClustersRequest, Page<Cluster>> kListClusters{
+    {.path = "/v1/clusters",
+     .id = "listClusters",
+     .tag = "Places",
+     .summary = "List clusters",
+     .features = kConsistency,
+     .auth = AuthPolicy::allow_anonymous_read,
+     .successes = {{{200, "The clusters that the caller may read"}}},
+     .excluded_statuses = {403}}};
+
+inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
+    {.method = Method::put,
+     .path = "/v1/clusters/{env}/{app}/{cluster}",
+     .id = "putCluster",
+     .tag = "Places",
+     .summary = "Create or change a cluster",
+     .features = kMutation,
+     .successes = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
+     .extra_errors = {404}}};
+
+inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{{.method = Method::delete_,
+                                                                        .path = "/v1/clusters/{env}/{app}/{cluster}",
+                                                                        .id = "deleteCluster",
+                                                                        .tag = "Places",
+                                                                        .summary = "Delete a cluster without configs",
+                                                                        .features = kMutation,
+                                                                        .successes = {{{200, "Deleted"}}},
+                                                                        .extra_errors = {404, 412}}};
+
+}  // namespace cc::contract

@@ -1,0 +1,189 @@
+#include "contract/scopes/environments.h"
+
+#include <boost/json.hpp>
+
+#include "contract/gray/gray.h"
+#include "contract/scopes/errors.h"
+
+namespace cc::contract {
+
+// A Freeze as it travels.
+struct WireFreeze {
+  std::optional<Timestamp> from, until;
+  std::optional<std::string> weekly, zone;
+  std::string reason;
+};
+
+RecordDescriptor describe(TypeTag<WireFreeze> tag) {
+  using T = WireFreeze;
+  return make_record(
+      tag,
+      {.name = "Freeze",
+       .description = "A period in which published configs of an environment cannot be changed: one-off (from, until), "
+                      "or weekly (weekly, zone)"},
+      member<&T::from>("from"), member<&T::until>("until"), member<&T::weekly>("weekly", "Fri 16:00-Mon 08:00"),
+      member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
+}
+
+// RequiredSteps as they travel.
+struct WireRequiredSteps {
+  std::uint64_t instances = 0;
+  std::vector<Percent> percents{};
+  std::string interval{};
+};
+
+RecordDescriptor describe(TypeTag<WireRequiredSteps> tag) {
+  using T = WireRequiredSteps;
+  return make_record(tag,
+                {.description = "The steps in which each change of a published config is rolled out. Without instances "
+                                "and percents: 1 instance, 10, 50 and 100 %"},
+                member<&T::instances>("instances", "The number of instances in the first step").omit_empty(),
+                member<&T::percents>("percents", "The percentages of the following steps").omit_empty(),
+                member<&T::interval>("every", "The duration of each step; default: 1m").omit_empty());
+}
+
+namespace {
+
+constexpr std::string_view kExemptDescription =
+    "The applications for which writes by Consul, Nacos and Apollo are published at once, although steps are required";
+
+WireRequiredSteps required_steps_to_wire(const RequiredSteps& steps) {
+  StepPlan plan = to_step_plan(steps.to_gray_steps());
+  return {.instances = plan.instances, .percents = std::move(plan.percents), .interval = std::move(plan.interval)};
+}
+
+Result<RequiredSteps> required_steps_from_wire(WireRequiredSteps wire) {
+  TRY(const GraySteps steps,
+      to_gray_steps({.instances = wire.instances, .percents = std::move(wire.percents), .interval = std::move(wire.interval)}));
+  return RequiredSteps::from_gray_steps(steps);
+}
+
+// The console fills its forms with these default steps.
+json::object required_steps_schema(json::object& named_schemas) {
+  json::object schema = default_codec<WireRequiredSteps>().schema(named_schemas);
+  schema["x-default"] = to_json(required_steps_to_wire(RequiredSteps::from_gray_steps(GraySteps::defaults())));
+  return schema;
+}
+
+WireFreeze freeze_to_wire(const Freeze& freeze) {
+  if (!freeze.weekly) return {.from = freeze.from, .until = freeze.until, .reason = freeze.reason};
+  return {.weekly = to_string(*freeze.weekly), .zone = freeze.weekly->zone, .reason = freeze.reason};
+}
+
+Result<Freeze> freeze_from_wire(WireFreeze wire) {
+  if (wire.weekly && wire.zone && !wire.from && !wire.until) {
+    TRY(WeeklyRange weekly, parse_weekly_range(*wire.weekly));
+    weekly.zone = *wire.zone;
+    return Freeze{.weekly = std::move(weekly), .reason = std::move(wire.reason)};
+  }
+  if (wire.zone && !wire.weekly) return fail(errors::FreezeZoneWithoutWeekly{});
+  if (wire.weekly || !wire.from || !wire.until) return fail(errors::FreezeOfNeitherKind{});
+  return Freeze{.from = *wire.from, .until = *wire.until, .reason = std::move(wire.reason)};
+}
+
+}  // namespace
+
+const Codec& get_codec(TypeTag<Freeze>) {
+  return converting_codec<Freeze, WireFreeze, freeze_to_wire, freeze_from_wire>();
+}
+
+const Codec& get_codec(TypeTag<RequiredSteps>) {
+  return converting_codec<RequiredSteps, WireRequiredSteps, required_steps_to_wire, required_steps_from_wire>(
+      required_steps_schema);
+}
+
+const Codec& get_codec(TypeTag<StepsChange>) {
+  return nullable_object_codec<StepsChange, RequiredSteps, &StepsChange::value>();
+}
+
+RecordDescriptor describe(TypeTag<Environment> tag) {
+  using T = Environment;
+  return make_record(
+      tag, {}, member<&T::name>("name"), member<&T::description>("description"), member<&T::created_at>("created"),
+      member<&T::production>("production", "Whether the environment is in production use"),
+      member<&T::order>("order", "The position in lists; environments without one follow, sorted by name")
+          .omit_empty()
+          .schema(R"({"minimum": 1})"),
+      member<&T::color>("color").omit_empty().schema(
+          R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray"]})"),
+      member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all").omit_empty(),
+      member<&T::approvals>(
+          "approvals", "The number of approvals by other users that a change needs, in a change request. Absent: none")
+          .omit_empty()
+          .schema(R"({"minimum": 1, "maximum": 10})"),
+      member<&T::freezes>("freezes").omit_empty(), member<&T::steps>("steps", "Absent: changes are published at once"),
+      member<&T::exempt_applications>("exempt", kExemptDescription).omit_empty(), ignored_member<&T::revision>());
+}
+
+RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
+  using T = EffectiveTeamRules;
+  return make_record(
+      tag,
+      {.name = "RulesInEffect",
+       .description = "The rules for the applications of a team: the stricter of its own and the environment's"},
+      member<&T::team>("team"), member<&T::applications>("applications", "Those that the caller may read"),
+      member<&T::configs>("configs", "The shared configs that the team owns, as application/name").omit_empty(),
+      member<&T::approvals>("approvals"), member<&T::steps>("steps"),
+      member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
+      member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").omit_empty());
+}
+
+RecordDescriptor describe(TypeTag<EnvironmentResponse> tag) {
+  using T = EnvironmentResponse;
+  return make_record(tag, {.name = "Environment", .example = R"({"name": "prod", "description": "what customers use",
+                   "created": "2026-01-02T03:04:05.678Z", "production": true, "order": 3, "color": "red"})"},
+                base_fields<Environment>(tag), member<&T::frozen_until>("frozen_until", "During a freeze time: when it ends"),
+                member<&T::frozen_reason>("frozen_reason", "During a freeze time: its reason, if it has one").omit_empty(),
+                member<&T::teams>("teams", "Only in lists: the teams that add rules here").omit_empty());
+}
+
+EnvironmentResponse to_environment_response(Environment environment, Timestamp now) {
+  const auto frozen = find_active_freeze(environment.freezes, now);
+  if (!frozen) return {std::move(environment), std::nullopt, {}};
+  return {std::move(environment), frozen->until, frozen->reason};
+}
+
+RecordDescriptor describe(TypeTag<EnvironmentChange> tag) {
+  using T = EnvironmentChange;
+  return make_record(
+      tag,
+      {.name = "EnvironmentChange",
+       .description = "Absent members stay unchanged",
+       .example = R"({"description": "what customers use", "order": 3, "color": "red", "production": true})"},
+      environment_path_param<&T::name>(), member<&T::description>("description"),
+      member<&T::order>("order", "The position in lists; 0: none").schema(R"({"maximum": 1000000})"),
+      member<&T::color>("color", R"("": none)")
+          .schema(R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
+      member<&T::production>("production"),
+      member<&T::refuse_warnings>("refuse_warnings", "Codes of warnings that prevent publishing, or all; []: none"),
+      member<&T::approvals>("approvals", "The number of approvals by other users that a change needs; 0: none")
+          .schema(R"({"maximum": 10})"),
+      member<&T::freezes>("freezes", "Replaces all freeze times; []: none"),
+      member<&T::added_freezes>("add_freezes", "Freeze times to add").omit_empty(),
+      member<&T::steps>("steps", "Require steps for each change; {}: the default steps; null: none"),
+      member<&T::exempt_applications>("exempt", kExemptDescription));
+}
+
+RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {
+  using T = CopyEnvironmentRequest;
+  return make_record(tag, {.name = "EnvironmentToCopy", .example = R"({"from": "staging", "dry_run": true})"},
+                flattened_member<&T::target>(), member<&T::source>("from", "The environment whose configs are copied"),
+                member<&T::preview_revision>("previewed", "The revision of a preview; 412 if a config has changed since"),
+                member<&T::dry_run>("dry_run", "Only show what would be copied").omit_empty());
+}
+
+RecordDescriptor describe(TypeTag<CopyEnvironmentResponse> tag) {
+  using T = CopyEnvironmentResponse;
+  return make_record(
+      tag, {.name = "CopiedEnvironment", .example = R"({"revision": 50,
+                   "configs": ["qa/order-service/default/application.yaml"], "with_gray_releases": []})"},
+      member<&T::revision>("revision", "The revision of the commit; in a preview, the value to pass as `previewed`"),
+      member<&T::configs>("configs", "The addresses of the copies"),
+      member<&T::configs_with_gray_releases>("with_gray_releases", "Configs of the source whose gray releases are not copied"));
+}
+
+RecordDescriptor describe(TypeTag<EnvironmentRef> tag) {
+  return make_record(tag, {}, environment_path_param<&EnvironmentRef::name>());
+}
+
+}  // namespace cc::contract

@@ -1,0 +1,118 @@
+#include "documents/keys/key_patterns.h"
+
+#include <algorithm>
+
+#include "base/text/text.h"
+#include "documents/keys/errors.h"
+
+namespace cc {
+namespace {
+
+constexpr std::size_t kMaxPatterns = 200, kMaxPatternLength = 256;
+
+std::string normalize_key(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (c != '-' && c != '_') out.push_back(to_ascii_lower(c));
+  }
+  return out;
+}
+
+// The time is at most proportional to the product of both lengths.
+bool matches_wildcard(std::string_view pattern, std::string_view text) {
+  std::size_t p = 0, t = 0, star = std::string_view::npos, resume = 0;
+  while (t < text.size()) {
+    if (p < pattern.size() && pattern[p] == '*') {
+      star = p++;
+      resume = t;
+    } else if (p < pattern.size() && pattern[p] == text[t]) {
+      ++p;
+      ++t;
+    } else if (star != std::string_view::npos) {
+      p = star + 1;
+      t = ++resume;
+    } else {
+      return false;
+    }
+  }
+  return pattern.find_first_not_of('*', p) == std::string_view::npos;
+}
+
+}  // namespace
+
+KeyPatterns::KeyPatterns(std::span<const std::string> patterns) {
+  for (const std::string_view pattern : patterns) {
+    const bool is_negated = pattern.starts_with('!');
+    patterns_.push_back({.text = normalize_key(pattern.substr(is_negated ? 1 : 0)), .is_negated = is_negated});
+  }
+}
+
+std::optional<bool> KeyPatterns::last_match(std::string_view key) const {
+  if (patterns_.empty()) return std::nullopt;
+  const std::string text = normalize_key(key);
+  for (auto it = patterns_.rbegin(); it != patterns_.rend(); ++it) {
+    const std::string_view pattern = it->text;
+    if (matches_wildcard(pattern, text) || (pattern.starts_with("*.") && matches_wildcard(pattern.substr(2), text)))
+      return !it->is_negated;
+  }
+  return std::nullopt;
+}
+
+bool KeyPatterns::matches(std::string_view key) const {
+  return last_match(key).value_or(false);
+}
+
+std::optional<bool> KeyPatterns::evaluate(std::string_view key) const {
+  std::optional<bool> list_match;
+  for (const std::size_t at : find_list_indexes(key)) {
+    if (const auto match = last_match(key.substr(0, at))) list_match = match;
+    if (list_match == true) return true;
+  }
+  const auto key_match = last_match(key);
+  return key_match ? key_match : list_match;
+}
+
+bool KeyPatterns::matches_key_or_list(std::string_view key) const {
+  return evaluate(key).value_or(false);
+}
+
+Result<> validate_key_patterns(std::span<const std::string> patterns) {
+  if (patterns.size() > kMaxPatterns) {
+    return fail(errors::TooManyKeyPatterns{.count = patterns.size(), .limit = kMaxPatterns});
+  }
+  for (const std::string_view pattern : patterns) {
+    if (normalize_key(pattern.substr(pattern.starts_with('!') ? 1 : 0)).empty() || pattern.size() > kMaxPatternLength ||
+        pattern != trim(pattern) || find_invalid_utf8(pattern) != std::string_view::npos ||
+        std::ranges::any_of(pattern, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; })) {
+      return fail(errors::KeyPatternInvalid{.pattern = pattern, .limit = kMaxPatternLength});
+    }
+  }
+  return {};
+}
+
+std::size_t find_list_index(std::string_view key, std::size_t start) noexcept {
+  for (std::size_t at = key.find('[', start); at != std::string_view::npos; at = key.find('[', at + 1)) {
+    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
+    if (end != std::string_view::npos && end > at + 1 && key[end] == ']') return at;
+  }
+  return std::string_view::npos;
+}
+
+std::string strip_list_indexes(std::string_view key) {
+  std::string out;
+  for (std::size_t at = 0; (at = find_list_index(key)) != std::string_view::npos;) {
+    out += key.substr(0, at);
+    key.remove_prefix(key.find(']', at) + 1);
+  }
+  return out.append(key);
+}
+
+std::vector<std::size_t> find_list_indexes(std::string_view key) {
+  std::vector<std::size_t> found;
+  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMaxListIndexes;
+       at = find_list_index(key, at + 1))
+    found.push_back(at);
+  return found;
+}
+
+}  // namespace cc

@@ -1,0 +1,161 @@
+// Documents of YAML as trees. Aliases and merge keys are expanded as SnakeYAML does.
+#include <algorithm>
+#include <map>
+#include <sstream>
+
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/mark.h>
+#include <yaml-cpp/parser.h>
+
+#include "documents/formats/yaml_cpp_workarounds.h"
+#include "documents/keys/tree_node.h"
+
+namespace cc {
+namespace {
+
+constexpr std::string_view kYamlTag = "tag:yaml.org,2002:";
+
+std::uint64_t mark_offset(const YAML::Mark& mark) {
+  return static_cast<std::uint64_t>(std::max(mark.pos, 0));
+}
+
+// As it is written; "" for no tag, and for those that only confirm what a node is.
+std::string explicit_tag(const std::string& tag) {
+  if (!tag.starts_with(kYamlTag)) return tag == "?" || tag == "!" ? "" : tag;
+  const std::string name = tag.substr(kYamlTag.size());
+  return name == "str" || name == "seq" || name == "map" ? "" : "!!" + name;
+}
+
+TreePtr make_tagged_node(const std::string& full_tag, const std::string& text, std::uint64_t position) {
+  const std::string tag = explicit_tag(full_tag);
+  if (tag.empty()) return make_text_node(text, position);
+  if (tag == "!!bool" || tag == "!!null") return resolve_plain_scalar(text, position);
+  const std::string written = tag + " " + text;
+  std::optional<std::string> number;
+  if (tag == "!!int") number = normalize_yaml_int(text);
+  if (tag == "!!float") number = normalize_yaml_float(text);
+  return number ? make_value_node(*std::move(number), position, written) : make_text_node(text, position, written);
+}
+
+class YamlTreeBuilder : public YAML::EventHandler {
+ public:
+  explicit YamlTreeBuilder(const ScalarResolver& resolve_scalar) : resolve_scalar_(resolve_scalar) {}
+
+  std::vector<TreePtr> documents;
+
+  void OnDocumentStart(const YAML::Mark&) override {
+    anchors_.clear();
+    root_ = nullptr;
+  }
+  void OnDocumentEnd() override {
+    if (root_ && root_->kind != TreeKind::null) documents.push_back(std::move(root_));
+  }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, make_null_node(mark_offset(mark))); }
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                const std::string& parsed_text) override {
+    const std::string text = restore_scalar_text(parsed_text);
+    const bool merges = text == "<<" && (tag == "?" || tag == std::string(kYamlTag) + "merge") && !open_.empty() &&
+                        open_.back().is_key_next();
+    if (merges) open_.back().merge = true;
+    add(anchor, tag == "?" ? resolve_scalar_(text, mark_offset(mark)) : make_tagged_node(tag, text, mark_offset(mark)));
+  }
+  void OnAlias(const YAML::Mark&, YAML::anchor_t anchor) override {
+    const auto found = anchors_.find(anchor);
+    add(YAML::NullAnchor, found == anchors_.end() ? std::make_shared<const TreeNode>() : found->second);
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    open_.push_back(
+        {.node = {.kind = TreeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)}, .anchor = anchor});
+  }
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value) override {
+    open_.push_back({.node = {.kind = TreeKind::map, .position = mark_offset(mark), .literal = explicit_tag(tag)},
+                     .anchor = anchor,
+                     .is_set = tag == std::string(kYamlTag) + "set"});
+  }
+  void OnSequenceEnd() override { end(); }
+  void OnMapEnd() override { end(); }
+
+ private:
+  struct OpenCollection {
+    TreeNode node;
+    YAML::anchor_t anchor;
+    bool is_set = false;
+    TreePtr key{};
+    bool merge = false;                                                // whether the key is <<
+    std::map<std::pair<TreeKind, std::string>, std::size_t> key_indexes{};  // indexes of the keys in `items`
+
+    bool is_key_next() const { return node.kind == TreeKind::map && !key; }
+  };
+
+  void add(YAML::anchor_t anchor, TreePtr node) {
+    if (anchor != YAML::NullAnchor) anchors_[anchor] = node;
+    if (open_.empty()) {
+      root_ = std::move(node);
+      return;
+    }
+    OpenCollection& parent = open_.back();
+    if (parent.node.kind == TreeKind::list) {
+      parent.node.items.emplace_back(nullptr, std::move(node));
+    } else if (!parent.key) {
+      parent.key = std::move(node);
+    } else if (std::exchange(parent.merge, false)) {
+      parent.key = nullptr;
+      merge(parent, *node);
+    } else {
+      put(parent, std::exchange(parent.key, nullptr), std::move(node), false);
+    }
+  }
+
+  // A map's own keys override merged keys, and earlier merged keys override later ones.
+  static void put(OpenCollection& map, TreePtr key, TreePtr value, bool merged) {
+    const bool is_scalar = key->kind != TreeKind::list && key->kind != TreeKind::map;
+    const auto [at, is_new] = is_scalar ? map.key_indexes.try_emplace({key->kind, key->text}, map.node.items.size())
+                                        : std::pair(map.key_indexes.end(), true);
+    if (is_new) {
+      map.node.items.emplace_back(std::move(key), std::move(value));
+    } else if (!merged) {
+      map.node.items[at->second].second = std::move(value);
+    }
+  }
+
+  static void merge(OpenCollection& map, const TreeNode& from) {
+    for (const auto& [key, value] : from.items) {
+      if (from.kind == TreeKind::map) {
+        put(map, key, value, true);
+      } else if (value->kind == TreeKind::map) {
+        merge(map, *value);
+      }
+    }
+  }
+
+  void end() {
+    OpenCollection closed = std::move(open_.back());
+    open_.pop_back();
+    if (closed.is_set) {
+      closed.node.kind = TreeKind::list;
+      for (auto& [key, value] : closed.node.items)
+        value = std::exchange(key, nullptr);
+    }
+    add(closed.anchor, std::make_shared<const TreeNode>(std::move(closed.node)));
+  }
+
+  const ScalarResolver& resolve_scalar_;
+  std::vector<OpenCollection> open_;
+  std::map<YAML::anchor_t, TreePtr> anchors_;
+  TreePtr root_;
+};
+
+}  // namespace
+
+std::vector<TreePtr> parse_yaml_trees(std::string_view content, const ScalarResolver& resolve_scalar) {
+  YamlTreeBuilder builder(resolve_scalar);
+  std::istringstream stream{preprocess_yaml(content)};
+  YAML::Parser parser(stream);
+  while (parser.HandleNextDocument(builder)) {
+  }
+  return std::move(builder.documents);
+}
+
+}  // namespace cc

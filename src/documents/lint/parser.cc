@@ -1,0 +1,112 @@
+#include "documents/lint/parser.h"
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+#include "documents/lint/errors.h"
+
+namespace cc::lint {
+namespace {
+
+// With those that are checked only when they are named. Libraries that read properties as a tree lose values in many
+// files that are correct for all others.
+const Parsers& known_parsers() {
+  static const Parsers parsers = [] {
+    Parsers known = default_parsers();
+    known.push_back({"typesafe-config", "Typesafe Config", {1, 4}, {Format::properties}});
+    known.push_back({"jackson-properties", "Jackson", {2, 21}, {Format::properties}});
+    return known;
+  }();
+  return parsers;
+}
+
+std::optional<int> parse_version_number(std::string_view text) {
+  int number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+}  // namespace
+
+// The newest versions whose behaviour was tested.
+const Parsers& default_parsers() {
+  using enum Format;
+  static const Parsers parsers = {
+      {"spring-boot", "Spring Boot", {3, 5}, {yaml, properties}},
+      {"pyyaml", "PyYAML", {6, 0}, {yaml}},
+      {"go-yaml", "go-yaml", {3, 0}, {yaml}},
+      {"js-yaml", "js-yaml 4", {4, 3}, {yaml}},
+      {"js-yaml", "js-yaml 5", {5, 6}, {yaml}},
+      {"serde_yaml", "serde_yaml", {0, 9}, {yaml}},
+      {"java-properties", "java.util.Properties", {17, 0}, {properties, xml}},
+      {"jackson", "Jackson", {2, 21}, {json}},
+      {"gson", "Gson", {2, 13}, {json}},
+      {"go-json", "encoding/json", {1, 26}, {json}},
+      {"python-json", "Python json", {3, 11}, {json}},
+      {"javascript-json", "JSON.parse", {20, 0}, {json}},
+      {"serde_json", "serde_json", {1, 0}, {json}},
+      {"tomllib", "tomllib", {3, 13}, {toml}},
+      {"tomli", "tomli", {2, 5}, {toml}},
+      {"go-toml-burntsushi", "BurntSushi/toml", {1, 6}, {toml}},
+      {"go-toml", "go-toml", {2, 4}, {toml}},
+      {"rust-toml", "toml (Rust)", {1, 2}, {toml}},
+      {"tomlplusplus", "toml++", {3, 3}, {toml}},
+      {"smol-toml", "smol-toml", {1, 9}, {toml}},
+  };
+  return parsers;
+}
+
+Result<Parser> resolve_parser(std::string_view spec) {
+  const std::size_t pos = spec.find('@');
+  const std::string_view name = spec.substr(0, pos);
+  std::set<std::string_view> names;
+  const Parser* latest = nullptr;
+  for (const Parser& parser : known_parsers()) {
+    names.insert(parser.name);
+    if (parser.name == name) latest = &parser;
+  }
+  if (latest == nullptr) {
+    return fail(errors::ReaderUnknown{.name = name, .names = names});
+  }
+  Parser parser = *latest;
+  parser.is_explicit = true;
+  if (pos == std::string_view::npos) return parser;
+  const std::string_view version = spec.substr(pos + 1);
+  const std::size_t dot = version.find('.');
+  const std::optional<int> major = parse_version_number(version.substr(0, dot));
+  std::optional<int> minor;
+  if (dot != std::string_view::npos)
+    minor = parse_version_number(version.substr(dot + 1, version.find('.', dot + 1) - dot - 1));
+  if (!major || (dot != std::string_view::npos && !minor)) {
+    return fail(errors::ReaderVersionInvalid{.version = version, .name = name});
+  }
+  for (const Parser& candidate : known_parsers()) {
+    if (candidate.name == name && candidate.version.major == *major) {
+      parser = candidate;
+      parser.is_explicit = true;
+    }
+  }
+  // For an unknown major version without a minor one, assume the last minor version.
+  parser.version = {*major, minor.value_or(parser.version.major == *major ? parser.version.minor : 999)};
+  return parser;
+}
+
+int latest_major_version(std::string_view parser_name) {
+  int latest = parser_name == "spring-boot" ? 4 : 0;  // 3.5 is the usual one
+  for (const Parser& parser : known_parsers()) {
+    if (parser.name == parser_name) latest = std::max(latest, parser.version.major);
+  }
+  return latest;
+}
+
+Parsers filter_parsers(Format format, const Parsers& parsers) {
+  Parsers matching;
+  std::ranges::copy_if(parsers, std::back_inserter(matching), [&](const Parser& parser) {
+    return std::ranges::find(parser.formats, format) != parser.formats.end();
+  });
+  return matching;
+}
+
+}  // namespace cc::lint

@@ -1,0 +1,526 @@
+#include "documents/merge/source_selection.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <iterator>
+#include <map>
+#include <ranges>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "documents/keys/errors.h"
+#include "documents/keys/nested_keys.h"
+
+namespace cc {
+namespace {
+
+// Limits on the work of one selection.
+constexpr std::size_t kMaxActiveProfiles = 200;
+constexpr std::size_t kMaxSearchedConfigs = 10'000;
+constexpr std::size_t kMaxSelectedDocuments = 10'000;
+constexpr std::size_t kMaxImportDepth = 10;
+constexpr std::size_t kMaxDirectiveBytes = 16u << 10;   // in bytes, with its placeholders replaced
+constexpr std::size_t kMaxDirectiveSteps = 2'000'000;  // bytes of directives, and keys compared with placeholders
+constexpr std::size_t kStepsPerNode = 200;              // to search for a config, or to add a document
+constexpr std::size_t kStepsPerName = 8;                // to copy or evaluate one, apart from its bytes
+
+// In Spring Boot's order of precedence.
+constexpr std::array<std::string_view, 5> kSourceExtensions{".properties", ".yml", ".yaml", ".json", ".toml"};
+
+constexpr std::string_view kIncludeKey = "spring.profiles.include";
+constexpr std::string_view kGroupKey = "spring.profiles.group";
+constexpr std::string_view kImportKey = "spring.config.import";
+
+// A config that is searched for: in all formats if `extension` is empty.
+struct SourceLocation {
+  const ConfigPrefixes* prefixes = nullptr;
+  std::string stem, extension{};
+  bool is_exact_name = false;  // only `extension`, whatever it is
+};
+
+// {"db/pool", ".yml"}. The dot at the beginning of ".env" is a part of the stem.
+std::pair<std::string_view, std::string_view> split_extension(std::string_view name) {
+  const std::size_t dot = name.rfind('.');
+  if (dot == std::string_view::npos || dot <= name.rfind('/') + 1) return {name, {}};  // npos + 1 is 0
+  return {name.substr(0, dot), name.substr(dot)};
+}
+
+constexpr std::string_view kMainStem = "application";
+
+bool is_main_stem(std::string_view stem) {
+  return stem.substr(0, stem.find('-')) == kMainStem;
+}
+
+// The offset of the first '-' for which `predicate` is true, or npos.
+std::size_t find_dash(std::string_view text, const std::function<bool(std::size_t)>& predicate) {
+  std::size_t dash = text.find('-');
+  while (dash != std::string_view::npos && !predicate(dash))
+    dash = text.find('-', dash + 1);
+  return dash;
+}
+
+// A document with what it imports, or the place of a config after its documents. The root is neither.
+struct SourceNode {
+  SelectedDocument selected{};  // the document is null for a place
+  const ConfigPrefixes* prefixes = nullptr;
+  std::string directory{};   // of the config below its folder: "" or "db/"
+  bool for_profile = false;  // found by a name with a profile
+  bool moved_up = false;
+  std::vector<SourceNode> late_imports{}, early_imports{};  // imported after and before the profiles are known; the first wins
+};
+
+// Calls `visit` in the order of precedence: what a document imports wins over it.
+template <class Visit>
+void visit_sources(const SourceNode& node, const Visit& visit) {
+  for (const SourceNode& child : node.late_imports)
+    visit_sources(child, visit);
+  for (const SourceNode& child : node.early_imports)
+    visit_sources(child, visit);
+  if (!node.selected.address.empty()) visit(node);
+}
+
+// "hosts" for "hosts[1].name"; "" when the key is not in a list.
+std::string_view enclosing_list_key(std::string_view key) {
+  for (std::size_t at = key.find('['); at != std::string_view::npos; at = key.find('[', at + 1)) {
+    const std::size_t end = key.find_first_not_of("0123456789", at + 1);
+    if (end != std::string_view::npos && end != at + 1 && key[end] == ']') return key.substr(0, at);
+  }
+  return {};
+}
+
+std::string_view strip_index(std::string_view key) {
+  const std::string_view list = enclosing_list_key(key);
+  return list.empty() ? key : list;
+}
+
+// "prod" for "spring.profiles.group.prod[0]" and "spring.profiles.group[prod]"; "" for other keys.
+std::string_view profile_group_name(std::string_view key) {
+  key = strip_index(key);
+  if (!key.starts_with(kGroupKey) || key.size() == kGroupKey.size()) return {};
+  key.remove_prefix(kGroupKey.size());
+  if (key.starts_with('.')) key.remove_prefix(1);
+  return key.starts_with('[') && key.ends_with(']') ? key.substr(1, key.size() - 2) : key;
+}
+
+// The configs that one location of spring.config.import names, below the folder of an application.
+Result<std::vector<SourceLocation>> resolve_import_locations(std::string_view location, const SourceNode& from) {
+  constexpr std::string_view kOptional = "optional:";
+  const bool is_optional = location.starts_with(kOptional);
+  if (is_optional) location.remove_prefix(kOptional.size());
+  std::vector<SourceLocation> none;
+  if (location.empty() || location.starts_with('/') || location.contains(':')) return none;
+  if (location.contains('*')) {
+    return fail(errors::SpringImportHasWildcard{.key = kImportKey, .location = location});
+  }
+  const std::size_t hint = location.ends_with(']') ? location.rfind("[.") : std::string_view::npos;
+  std::string name =
+      std::filesystem::path(from.directory + std::string(location.substr(0, hint))).lexically_normal().string();
+  if (name.starts_with("../") || name == "..") return none;
+  if (name == "." || name == "./") name.clear();
+  if (name.empty() || name.ends_with('/'))
+    return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name + "application"}};
+  for (const std::string_view extension : kSourceExtensions) {
+    if (!name.ends_with(extension)) continue;
+    name.resize(name.size() - extension.size());
+    return std::vector<SourceLocation>{{.prefixes = from.prefixes, .stem = name, .extension = std::string(extension)}};
+  }
+  if (is_optional && hint == std::string_view::npos) return none;
+  return fail(errors::SpringImportNotSupported{.key = kImportKey, .location = location});
+}
+
+// Follows the phases of Spring Boot: it reads the configs without a profile and what they import, finds the active
+// profiles, and then reads the configs for these profiles.
+class SourceSelector {
+ public:
+  SourceSelector(const SourceQuery& query, const DocumentLookup& lookup, const ContinuePredicate& should_continue)
+      : query_(query), lookup_(lookup), should_continue_(should_continue) {}
+
+  bool is_aborted() const { return aborted_; }  // the result of select() then has no meaning
+
+  Result<SourceSelection> select() {
+    TRYV(import_all(root_, 0));
+    TRY(profiles_, active_profiles());
+    profiles_known_ = true;
+    TRYV(import_all(root_, 0));
+    SourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
+    visit_sources(root_, [&](const SourceNode& node) {
+      if (node.selected.document == nullptr) {
+        selection.searched_configs.push_back({.address = node.selected.address, .documents_end = selection.documents.size()});
+      } else if (is_active(node)) {
+        selection.documents.push_back(node.selected);
+      }
+    });
+    return selection;
+  }
+
+ private:
+  using Names = std::vector<std::string>;
+
+  Result<> charge(std::size_t steps) {
+    other_steps_ += steps;
+    aborted_ = aborted_ || !should_continue_(steps_ + other_steps_);
+    if (aborted_) return fail(errors::SpringDirectivesTooLarge{});
+    return {};
+  }
+
+  // For one pass over the conditions and directives. Their number comes first, because adding their sizes is work, too.
+  Result<> charge_document(const FlatDocument& document) {
+    TRYV(charge(kStepsPerName * (document.profile_expressions.size() + document.directives.size())));
+    std::size_t steps = 0;
+    for (const std::string& expression : document.profile_expressions)
+      steps += (expression.size() + 1) * (1 + profiles_.size() / 8);
+    for (const FlatKey& entry : document.directives)
+      steps += entry.key.size() + entry.value.size();
+    return charge(steps);
+  }
+
+  bool is_active(const SourceNode& node) {
+    const FlatDocument* const document = node.selected.document;
+    return document != nullptr && (profiles_known_ || document->profile_expressions.empty()) && charge_document(*document) &&
+           matches_profiles(*document, profiles_);
+  }
+
+  static Error source_error(const SourceNode& node, Error error) {
+    error.code = Code::invalid_argument;
+    return std::move(error).with_context(source_name(node.selected));
+  }
+
+  // --- values of directives ---
+
+  const FlatKey* find_key(std::string_view key) {
+    const FlatKey* found = nullptr;
+    visit_sources(root_, [&](const SourceNode& node) {
+      ++steps_;
+      if (found != nullptr || node.selected.document == nullptr) return;
+      for (const std::string& expression : node.selected.document->profile_expressions)
+        steps_ += (expression.size() + 1) * (1 + profiles_.size() / 8);
+      if (steps_ > kMaxDirectiveSteps || !is_active(node)) return;
+      const FlatKeys& keys = node.selected.document->keys;
+      steps_ += keys.size();
+      if (!charge(0)) return;
+      if (const auto at = std::ranges::find(keys, key, &FlatKey::key); at != keys.end()) found = &*at;
+    });
+    return charge(found == nullptr ? 0 : found->value.size()) ? found : nullptr;
+  }
+
+  // Adds the names in one key: "a, b" or an item of a list.
+  Result<> add_names(Names& names, const SourceNode& node, const FlatKey& entry) {
+    const auto lookup = [this](std::string_view key) {
+      return aborted_ || steps_ > kMaxDirectiveSteps ? nullptr : find_key(key);
+    };
+    auto value = resolve_text_placeholders(entry.value, lookup, kMaxDirectiveBytes);
+    if (!value) return fail(source_error(node, std::move(value).error().with_context(entry.key)));
+    steps_ += value->size();
+    if (steps_ > kMaxDirectiveSteps) {
+      return fail(source_error(node, errors::SpringDirectivesTooLarge{}));
+    }
+    TRYV(charge(kStepsPerName * value->size()));
+    for (const std::string_view name : split(*value, ',')) {
+      if (!trim(name).empty()) names.emplace_back(trim(name));
+    }
+    return {};
+  }
+
+  Result<Names> read_names(const SourceNode& node, std::string_view key) {
+    Names names;
+    for (const FlatKey& entry : node.selected.document->directives) {
+      if (strip_index(entry.key) == key) TRYV(add_names(names, node, entry));
+    }
+    return names;
+  }
+
+  // --- profiles ---
+
+  using Groups = std::map<std::string, Names, std::less<>>;
+
+  // Keeps the groups that are already known.
+  Result<> add_groups(Groups& groups, const SourceNode& node) {
+    Groups new_groups;
+    for (const FlatKey& entry : node.selected.document->directives) {
+      const std::string_view group = profile_group_name(entry.key);
+      if (!group.empty() && !groups.contains(group)) TRYV(add_names(new_groups[std::string(group)], node, entry));
+    }
+    groups.merge(new_groups);
+    return {};
+  }
+
+  // The requested profiles, then the included ones; each is followed by the members of its group.
+  Result<Names> active_profiles() {
+    std::vector<const SourceNode*> nodes;
+    visit_sources(root_, [&](const SourceNode& node) {
+      if (node.selected.document != nullptr) nodes.push_back(&node);
+    });
+    Names pending = query_.profiles;
+    Groups groups;
+    for (const SourceNode* node : nodes) {
+      TRY(const Names included, read_names(*node, kIncludeKey));
+      pending.insert(pending.end(), included.begin(), included.end());
+      TRYV(add_groups(groups, *node));
+    }
+    std::ranges::reverse(pending);
+    Names active;
+    std::set<std::string> known;
+    while (!pending.empty()) {
+      std::string profile = std::move(pending.back());
+      pending.pop_back();
+      if (!known.insert(profile).second) continue;
+      if (known.size() > kMaxActiveProfiles) {
+        return fail(errors::TooManyActiveProfiles{
+            .limit = kMaxActiveProfiles, .include_key = kIncludeKey, .group_key = kGroupKey});
+      }
+      if (profile.contains("${")) {
+        return fail(errors::ProfileHasUnknownPlaceholder{.profile = profile});
+      }
+      if (const auto group = groups.find(profile); group != groups.end())
+        pending.insert(pending.end(), group->second.rbegin(), group->second.rend());
+      active.push_back(std::move(profile));
+    }
+    return active;
+  }
+
+  // --- configs ---
+
+  Result<> check_document(const SourceNode& node) {
+    const FlatDocument& document = *node.selected.document;
+    TRYV(charge(kStepsPerNode));
+    TRYV(charge_document(document));
+    if (auto valid = check_profile_expressions(document); !valid) return fail(source_error(node, std::move(valid).error()));
+    if (std::ranges::any_of(document.profile_expressions, [](const std::string& expression) { return expression.contains("${"); }))
+      return fail(source_error(node, errors::ProfileExpressionHasPlaceholder{}));
+    const bool includes = std::ranges::any_of(document.directives,
+                                              [](const FlatKey& entry) { return strip_index(entry.key) == kIncludeKey; });
+    if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
+    return fail(source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
+  }
+
+  // Adds the documents of the config `max_address_bytes`, and its place. Returns whether it exists. `hidden`: only adds the place.
+  Result<bool> load_config(std::vector<SourceNode>& out, SourceNode marker, bool hidden) {
+    if (++searches_ > kMaxSearchedConfigs) {
+      return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
+    }
+    TRYV(charge(kStepsPerNode + marker.selected.address.size()));
+    if (marker.selected.address.size() > Limits{}.max_address_bytes()) return false;
+    const auto [known, is_new] = exists_.try_emplace(marker.selected.address, false);
+    if (!is_new) return known->second;
+    const FlatDocuments* const documents = hidden ? nullptr : lookup_(marker.selected.address);
+    known->second = documents != nullptr;
+    documents_ += documents == nullptr ? 0 : documents->size();
+    if (documents_ > kMaxSelectedDocuments) {
+      return fail(errors::SpringTooManyDocuments{.limit = kMaxSelectedDocuments});
+    }
+    for (std::size_t i = documents == nullptr ? 0 : documents->size(); i-- > 0;) {
+      SourceNode& node = out.emplace_back(marker);
+      node.selected.document = &(*documents)[i];
+      node.selected.document_index = i;
+      node.selected.document_count = documents->size();
+      TRYV(check_document(node));
+    }
+    out.push_back(std::move(marker));
+    return known->second;
+  }
+
+  // `profile`: empty for the config without one.
+  Result<> load_location(std::vector<SourceNode>& out, const SourceLocation& location, std::string_view profile,
+                         bool include_shared) {
+    std::set<std::string_view> found;  // endings
+    const std::string_view exact_extension = location.extension;
+    const auto extensions =
+        location.is_exact_name ? std::span(&exact_extension, 1) : std::span<const std::string_view>(kSourceExtensions);
+    std::vector<const ConfigPrefixes*> applications{location.prefixes};
+    if (include_shared && location.prefixes != &query_.shared_prefixes) applications.push_back(&query_.shared_prefixes);
+    for (const ConfigPrefixes* prefixes : applications) {
+      for (const std::string& prefix : *prefixes) {
+        for (const std::string_view extension : extensions) {
+          if (!location.extension.empty() && extension != location.extension) continue;
+          // The shared application may import its hidden config itself.
+          if (prefixes != location.prefixes && found.contains(extension)) continue;
+          SourceNode marker{.selected = {.address = fmt::format("{}{}{}{}{}", prefix, location.stem,
+                                                              profile.empty() ? "" : "-", profile, extension)},
+                           .prefixes = location.prefixes,
+                           .directory = location.stem.substr(0, location.stem.rfind('/') + 1),
+                           .for_profile = !profile.empty()};
+          TRY(const bool exists, load_config(out, std::move(marker), found.contains(extension)));
+          if (exists) found.insert(extension);
+        }
+      }
+    }
+    return {};
+  }
+
+  // The configs of `locations`, of which the last one wins. Those for a later profile win over all for earlier ones.
+  Result<> load(std::vector<SourceNode>& out, const std::vector<SourceLocation>& locations, bool include_shared) {
+    for (const std::string& profile : std::views::reverse(profiles_)) {
+      for (const SourceLocation& location : std::views::reverse(locations))
+        TRYV(load_location(out, location, profile, include_shared));
+    }
+    for (const SourceLocation& location : std::views::reverse(locations))
+      TRYV(load_location(out, location, {}, include_shared));
+    return {};
+  }
+
+  Result<> load_requested(std::vector<SourceNode>& out) {
+    std::vector<SourceLocation> locations;
+    for (const std::string& config : query_.config_stems) {
+      locations.push_back({.prefixes = &query_.shared_prefixes, .stem = config});
+      for (const ConfigPrefixes& prefixes : query_.application_prefixes)
+        locations.push_back({.prefixes = &prefixes, .stem = config});
+    }
+    if (!query_.extra_names.empty()) {
+      std::vector<SourceLocation> named;
+      for (const std::string& name : query_.extra_names) {
+        const auto [stem, extension] = split_extension(name);
+        SourceLocation location{&query_.shared_prefixes, std::string(stem), std::string(extension), true};
+        named.push_back(location);
+        for (const ConfigPrefixes& prefixes : query_.application_prefixes) {
+          location.prefixes = &prefixes;
+          named.push_back(location);
+        }
+      }
+      locations.insert(locations.begin(), named.begin(), named.end());
+      std::ranges::stable_partition(locations, [&](const auto& candidate) { return candidate.prefixes == &query_.shared_prefixes; });
+    }
+    return load(out, locations, false);
+  }
+
+  Result<> load_imports(std::vector<SourceNode>& out, const SourceNode& node) {
+    TRY(const Names imports, read_names(node, kImportKey));
+    for (const std::string& group : std::views::reverse(imports)) {
+      std::vector<SourceLocation> locations;
+      for (const std::string_view location : split(group, ';')) {
+        TRYV(charge(kStepsPerNode));
+        auto named = resolve_import_locations(trim(location), node);
+        if (!named) return fail(source_error(node, std::move(named).error()));
+        std::ranges::move(*named, std::back_inserter(locations));
+      }
+      if (!locations.empty()) TRYV(load(out, locations, true));
+    }
+    return {};
+  }
+
+  // What the early imports of `node` have found for a profile wins over all its other imports.
+  static std::vector<SourceNode> take_configs_for_profiles(SourceNode& node) {
+    std::vector<SourceNode> taken;
+    for (SourceNode& child : node.early_imports) {
+      std::vector<SourceNode> remaining;
+      for (SourceNode& imported : child.late_imports)
+        (imported.for_profile && !std::exchange(imported.moved_up, true) ? taken : remaining).push_back(std::move(imported));
+      child.late_imports = std::move(remaining);
+    }
+    return taken;
+  }
+
+  // One phase for `node` and all below it.
+  Result<> import_all(SourceNode& node, std::size_t depth) {
+    if (profiles_known_) {
+      for (SourceNode& child : node.early_imports)
+        TRYV(import_all(child, depth + 1));
+    }
+    if (depth > 0 && (!is_active(node) || node.selected.document->directives.empty())) return {};
+    std::vector<SourceNode> loaded;
+    TRYV(depth == 0 ? load_requested(loaded) : load_imports(loaded, node));
+    if (depth > kMaxImportDepth && !loaded.empty()) {
+      return fail(source_error(node, errors::SpringImportsTooDeep{.limit = kMaxImportDepth}));
+    }
+    std::vector<SourceNode>& children = profiles_known_ ? node.late_imports : node.early_imports;
+    if (profiles_known_) children = take_configs_for_profiles(node);
+    const std::size_t first = children.size();
+    std::ranges::move(loaded, std::back_inserter(children));
+    for (std::size_t i = first; i < children.size(); ++i)
+      TRYV(import_all(children[i], depth + 1));
+    return {};
+  }
+
+  const SourceQuery& query_;
+  const DocumentLookup& lookup_;
+  const ContinuePredicate& should_continue_;
+  SourceNode root_;
+  Names profiles_;  // empty until they are known
+  bool profiles_known_ = false;
+  std::map<std::string, bool> exists_;  // by key, of all configs that were searched for
+  std::size_t documents_ = 0, searches_ = 0;
+  std::size_t steps_ = 0, other_steps_ = 0;  // those that kMaxDirectiveSteps limits, and the rest
+  bool aborted_ = false;
+};
+
+}  // namespace
+
+std::optional<std::string_view> source_stem(std::string_view name) {
+  for (const std::string_view extension : kSourceExtensions)
+    if (name.ends_with(extension)) return name.substr(0, name.size() - extension.size());
+  return std::nullopt;
+}
+
+bool is_main_config(std::string_view name) {
+  const std::optional<std::string_view> stem = source_stem(name);
+  return stem && is_main_stem(*stem);
+}
+
+std::vector<std::string> select_extra_names(std::span<const std::string> configs, std::span<const std::string> profiles) {
+  const std::set<std::string_view> active(profiles.begin(), profiles.end());
+  std::set<std::string> names, main_names;
+  std::set<std::string_view> stems;
+  for (const std::string& name : configs) {
+    if (is_main_config(name)) continue;
+    auto [stem, extension] = split_extension(name);
+    if (is_main_stem(stem)) {
+      main_names.insert(fmt::format("{}{}", kMainStem, extension));
+      continue;
+    }
+    stem = stem.substr(0, find_dash(stem, [&](std::size_t dash) { return active.contains(stem.substr(dash + 1)); }));
+    stems.insert(stem);
+    names.insert(fmt::format("{}{}", stem, extension));
+  }
+  std::vector<std::string> merged;
+  for (const std::string& name : names) {
+    const std::string_view stem = split_extension(name).first;
+    const auto follows_stem = [&](std::size_t dash) { return stems.contains(stem.substr(0, dash)); };
+    if (active.empty() || find_dash(stem, follows_stem) == std::string_view::npos) merged.push_back(name);
+  }
+  merged.insert(merged.end(), main_names.begin(), main_names.end());
+  return merged;
+}
+
+std::string source_name(const SelectedDocument& selected) {
+  return selected.document_count == 1 ? selected.address : fmt::format("{} (document #{})", selected.address, selected.document_index);
+}
+
+Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentLookup& lookup) {
+  return *select_sources_while([](std::size_t) { return true; }, query, lookup);
+}
+
+std::optional<Result<SourceSelection>> select_sources_while(const ContinuePredicate& should_continue, const SourceQuery& query,
+                                                            const DocumentLookup& lookup) {
+  SourceSelector selector(query, lookup, should_continue);
+  Result<SourceSelection> selection = selector.select();
+  if (selector.is_aborted()) return std::nullopt;
+  return selection;
+}
+
+FlatKeys merge_documents(std::span<const FlatDocument* const> documents) {
+  std::set<std::string_view> known, lists;
+  std::vector<FlatKeys> parts;
+  for (const FlatDocument* document : documents) {
+    FlatKeys& part = parts.emplace_back();
+    std::vector<std::string_view> new_lists;
+    for (const FlatKey& entry : document->keys) {
+      if (is_legacy_profile_key(entry.key)) continue;
+      const std::string_view list = enclosing_list_key(entry.key);
+      const bool hidden = list.empty() ? lists.contains(entry.key) : lists.contains(list) || known.contains(list);
+      if (hidden || !known.insert(entry.key).second) continue;
+      if (!list.empty()) new_lists.push_back(list);
+      part.push_back(entry);
+    }
+    lists.insert(new_lists.begin(), new_lists.end());
+  }
+  FlatKeys keys;
+  for (FlatKeys& part : std::views::reverse(parts))
+    std::ranges::move(part, std::back_inserter(keys));
+  return keys;
+}
+
+}  // namespace cc

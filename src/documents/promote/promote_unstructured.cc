@@ -1,0 +1,261 @@
+#include "documents/promote/promote_unstructured.h"
+
+#include <array>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "documents/keys/flat_keys.h"
+#include "documents/diff/key_matching.h"
+#include "documents/keys/text_values.h"
+#include "documents/keys/value_kind.h"
+
+namespace cc {
+namespace {
+
+// Neighbouring values with the same key, such as the servers of an upstream. They are kept together.
+struct ValueRun {
+  TextValue combined;  // from the first to the last
+  std::string key;
+  bool is_specific = false;
+  bool is_identifier = false;            // whether it helps to pair its element
+  const ValueRun* partner = nullptr;  // in the other text
+};
+using ValueRuns = std::vector<ValueRun>;
+
+std::string_view join_views(std::string_view first, std::string_view last) {
+  return {first.begin(), last.end()};
+}
+
+ValueRuns find_value_runs(Format format, std::string_view content, const PromotionRules& rules) {
+  ValueRuns runs;
+  for (TextValue& value : extract_text_values(format, content)) {
+    std::string key = value.scope + value.name;
+    const bool is_specific = rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_list(key);
+    if (!runs.empty() && is_specific && runs.back().is_specific && runs.back().key == key &&
+        runs.back().combined.indexed_scope == value.indexed_scope &&
+        runs.back().combined.entry.data() + runs.back().combined.entry.size() == value.entry.data()) {
+      TextValue& combined = runs.back().combined;
+      combined.raw = join_views(combined.raw, value.raw);
+      combined.value = join_views(combined.value, value.value);
+      combined.entry = join_views(combined.entry, value.entry);
+    } else {
+      runs.push_back({.combined = std::move(value), .key = std::move(key), .is_specific = is_specific});
+    }
+  }
+  return runs;
+}
+
+// The source's text with the target's environment-specific values.
+class UnstructuredPromoter {
+ public:
+  UnstructuredPromoter(Format format, std::string_view source, std::string_view target, const PromotionRules& rules)
+      : format_(format),
+        rules_(rules),
+        source_(source),
+        source_runs_(find_value_runs(format, source, rules)),
+        target_runs_(find_value_runs(format, target, rules)) {}
+
+  TextPromotionResult merge(const Deadline& deadline) {
+    const std::array<FlatDocuments, 2> flat = to_flat_documents();
+    const auto is_ignored = [&](const FlatKey& entry) { return !run_by_key_.at(&entry)->is_identifier; };
+    const KeyMatching matching(flat[KeyMatching::before], flat[KeyMatching::after], is_ignored, deadline);
+    for (const FlatKey& entry : flat[KeyMatching::after].front().keys)
+      if (const FlatKey* const other = matching.counterpart_value(KeyMatching::after, 0, entry.key))
+        link(*run_by_key_.at(&entry), *run_by_key_.at(other));
+    for (ValueRun& run : source_runs_)
+      if (!run.is_specific) translate_names(run);
+    number_repeated_keys();
+    for (const ValueRun& run : source_runs_)
+      if (run.is_specific) resolve_specific_value(run);
+    keep_target_only_values(matching);
+    // At the same position, insertions come first.
+    std::multimap<std::pair<const char*, bool>, Edit> sorted;
+    for (Edit& edit : edits_) {
+      const std::pair<const char*, bool> position(edit.old.data(), !edit.old.empty());
+      sorted.emplace(position, std::move(edit));
+    }
+    const char* from = source_.data();
+    for (const auto& [position, edit] : sorted) {
+      if (edit.old.data() < from) continue;  // within an element that was removed
+      out_.content.append(from, edit.old.begin()).append(edit.text);
+      from = edit.old.data() + edit.old.size();
+    }
+    out_.content.append(from, source_.data() + source_.size());
+    return std::move(out_);
+  }
+
+ private:
+  struct Edit {
+    std::string_view old;
+    std::string text;
+  };
+
+  // Of the target and of the source. Elements and blocks are list items, and so are values whose name is repeated.
+  std::array<FlatDocuments, 2> to_flat_documents() {
+    const std::array<ValueRuns*, 2> sides{&target_runs_, &source_runs_};
+    std::map<std::string_view, std::array<std::multiset<std::string_view>, 2>> values;  // by key and side
+    for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after}) {
+      std::set<std::string> seen;
+      for (const ValueRun& run : *sides[side]) {
+        if (!seen.insert(run.combined.indexed_scope + run.combined.name).second) repeated_.insert(run.key);
+        values[run.key][side].insert(run.combined.value);
+      }
+    }
+    std::array<FlatDocuments, 2> flat{FlatDocuments(1), FlatDocuments(1)};
+    for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after}) {
+      std::map<std::string, std::size_t> counts;
+      FlatKeys& keys = flat[side].front().keys;
+      keys.reserve(sides[side]->size());  // run_by_key_ points into it
+      for (ValueRun& run : *sides[side]) {
+        std::string key = run.combined.indexed_scope + run.combined.name;
+        if (repeated_.contains(run.key)) key += fmt::format("[{}]", counts[key]++);
+        // A key that each text has once identifies its element by itself. Another does if its values differ.
+        const auto& [target_values, source_values] = values.at(run.key);
+        const bool is_name = is_item_identifier_key(key), is_unique = !is_name && target_values.size() == 1 && source_values.size() == 1;
+        const auto varies = [](const auto& texts) { return !texts.empty() && *texts.begin() != *texts.rbegin(); };
+        run.is_identifier = is_unique || ((is_name || varies(target_values) || varies(source_values)) && !run.is_specific &&
+                                       !rules_.refers_to_either_environment(key, run.combined.value));
+        keys.push_back({std::move(key), std::string(is_unique ? "" : run.combined.value)});
+        run_by_key_[&keys.back()] = &run;
+        if (rules_.keep_keys.matches_key_or_list(run.key)) out_.matched_keep_keys.push_back(run.key);
+      }
+    }
+    return flat;
+  }
+
+  // Of several lines with one name, an address is never the counterpart of an ordinary value.
+  void link(ValueRun& source_run, ValueRun& other) {
+    if (source_run.is_specific != other.is_specific && repeated_.contains(source_run.key)) return;
+    source_run.is_specific = other.is_specific =
+        source_run.is_specific || other.is_specific || rules_.differs_by_environment(source_run.key, source_run.combined.value, other.combined.value);
+    source_run.partner = &other;
+    other.partner = &source_run;
+  }
+
+  // For a value that is promoted. If the target does not show its names, the user has to decide.
+  void translate_names(ValueRun& run) {
+    const std::string_view target_value = run.partner == nullptr ? std::string_view() : run.partner->combined.value;
+    auto value = rules_.translate_value(run.key, run.combined.value, target_value);
+    if (value == run.combined.value) return;
+    if (!value || rules_.overrides.contains(run.key)) {
+      run.is_specific = true;
+      run.partner = nullptr;
+      return;
+    }
+    if (value == target_value) out_.kept_keys.push_back(run.key);
+    edits_.push_back({run.combined.value, *std::move(value)});
+  }
+
+  // So that the user can name each. If the target has more addresses of a key, and nothing else in their elements says
+  // which is which, the user has to decide about all.
+  void number_repeated_keys() {
+    std::set<std::string_view> described;
+    for (const ValueRun& run : target_runs_)
+      if (!run.is_specific && !repeated_.contains(run.key)) described.insert(run.combined.indexed_scope);
+    std::set<std::string> unclear;
+    for (const ValueRun& run : target_runs_)
+      if (run.is_specific && run.partner == nullptr && !described.contains(run.combined.indexed_scope)) unclear.insert(run.key);
+    std::map<std::string, std::vector<ValueRun*>> by_key;
+    for (ValueRun& run : source_runs_)
+      if (run.is_specific) by_key[run.key].push_back(&run);
+    for (const auto& [key, runs] : by_key) {
+      for (std::size_t i = 0; i < runs.size(); ++i) {
+        if (runs.size() > 1) runs[i]->key += fmt::format("[{}]", i);
+        if (unclear.contains(key)) runs[i]->partner = nullptr;
+      }
+      if (unclear.contains(key)) replaced_.insert(key);
+    }
+  }
+
+  void resolve_specific_value(const ValueRun& run) {
+    const ValueRun* const other = run.partner;
+    const std::string value(run.combined.value);
+    std::optional<std::string> before;
+    if (other != nullptr) before = other->combined.value;
+    if (const auto override_it = rules_.overrides.find(run.key); override_it != rules_.overrides.end()) {
+      out_.overridden_keys.insert(run.key);
+      if (!override_it->second) return edits_.push_back({run.combined.entry, ""});
+      std::string text = *override_it->second;
+      for (const std::string& old : {value, before.value_or("")})
+        if (rules_.encode_override && text == *override_it->second) text = rules_.encode_override(old, text);
+      edits_.push_back({run.combined.raw, format_replacement(format_, run.combined, text)});
+    } else if (rules_.is_force_promoted(run.key, value)) {
+      return;
+    } else if (other != nullptr) {
+      edits_.push_back({run.combined.raw, std::string(other->combined.raw)});
+      out_.kept_keys.push_back(run.key);
+    } else if (rules_.keep_keys.matches_key_or_list(run.key)) {
+      edits_.push_back({run.combined.entry, ""});
+      out_.kept_keys.push_back(run.key);
+    } else if (!is_placeholder_value(value)) {
+      out_.add_missing(run.key, value);
+    }
+  }
+
+  // What only the target has is inserted after the entry that precedes it there, or else after the last of its scope.
+  void keep_target_only_values(const KeyMatching& matching) {
+    std::map<std::string, const ValueRun*> anchors;
+    for (const ValueRun& run : source_runs_)
+      anchors[run.combined.indexed_scope] = &run;
+    for (const ValueRun& run : target_runs_) {
+      if (run.partner != nullptr) anchors[run.partner->combined.indexed_scope] = run.partner;
+      if (run.partner != nullptr || !run.is_specific) continue;
+      const auto parent = matching.counterpart_key(KeyMatching::before, 0, run.combined.indexed_scope);
+      const auto anchor = parent ? anchors.find(*parent) : anchors.end();
+      if (anchor == anchors.end() || replaced_.contains(run.key) || rules_.is_force_promoted(run.key, run.combined.value)) continue;
+      const std::string_view before = anchor->second->combined.entry, entry = run.combined.entry;
+      const bool needs_newline = format_ != Format::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
+      edits_.push_back({before.substr(before.size()), (needs_newline ? "\n" : "") + std::string(entry)});
+      out_.kept_keys.push_back(run.key);
+    }
+  }
+
+  Format format_;
+  const PromotionRules& rules_;
+  std::string_view source_;
+  ValueRuns source_runs_, target_runs_;
+  std::map<const FlatKey*, ValueRun*> run_by_key_;
+  std::set<std::string> repeated_;  // keys that occur several times in one element or block
+  std::set<std::string> replaced_;  // keys whose values in the target give way to those that the user sets
+  std::vector<Edit> edits_;
+  TextPromotionResult out_{};
+};
+
+}  // namespace
+
+TextPromotionResult promote_unstructured(Format format, std::string_view name, std::string_view source,
+                             std::optional<std::string_view> target, const PromotionRules& rules,
+                             const Deadline& deadline) {
+  const std::string key(name);
+  TextPromotionResult result{.content = std::string(source)};
+  if (rules.keep_keys.matches(name)) result.matched_keep_keys.push_back(key);
+  if (const auto value = rules.overrides.find(name); value != rules.overrides.end()) {
+    result.overridden_keys.insert(key);
+    result.is_omitted = !value->second;
+    result.content = value->second.value_or("");
+    return result;
+  }
+  const bool is_credential =
+      rules.is_secret || is_credential_file(name, source) || (target && is_credential_file(name, *target));
+  if (result.matched_keep_keys.empty() && !rules.environment_specific_keys.evaluate(name).value_or(is_credential))
+    return UnstructuredPromoter(format, source, target.value_or(""), rules).merge(deadline);
+  if (rules.is_force_promoted(name, source)) return result;
+  if (target) {
+    result.content = *target;
+    result.kept_keys.push_back(key);
+  } else if (result.matched_keep_keys.empty()) {
+    result.add_missing(key, std::string(kElidedValue));
+  } else {
+    result.is_omitted = true;
+  }
+  return result;
+}
+
+}  // namespace cc

@@ -1,0 +1,18 @@
+// The values of a config as the parsers of its application read them. Internal to this folder.
+#pragma once
+
+#include <functional>
+#include <string_view>
+
+#include "documents/keys/document_tree.h"
+#include "documents/lint/parser.h"
+
+namespace cc::schema {
+
+// Calls `visit` with the tree of each of `parsers`, until it returns false. Skips readers that are known to get the same
+// tree. Only unquoted scalars of YAML differ; without a reader of YAML, they are read as by Spring Boot.
+// requires: `content` passes check_format()
+void for_each_interpretation(Format format, std::string_view content, const lint::Parsers& parsers,
+                      const std::function<bool(const DocumentTree&)>& visit);
+
+}  // namespace cc::schema

@@ -1,0 +1,158 @@
+#include "documents/search/text_search.h"
+
+#include <algorithm>
+#include <map>
+
+#include "base/text/text.h"
+#include "documents/formats/line_counter.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/key_positions.h"
+
+namespace cc {
+namespace {
+
+constexpr bool is_continuation(char c) {
+  return (static_cast<unsigned char>(c) & 0xC0) == 0x80;
+}
+
+// Moves `at` backward or forward to the start of a character.
+std::size_t previous_char(std::string_view text, std::size_t at) {
+  do
+    --at;
+  while (at > 0 && is_continuation(text[at]));
+  return at;
+}
+std::size_t next_char(std::string_view text, std::size_t at) {
+  do
+    ++at;
+  while (at < text.size() && is_continuation(text[at]));
+  return at;
+}
+
+// The whole line if it is short; otherwise a part that begins a little before `at`.
+std::string make_excerpt(std::string_view line, std::size_t at) {
+  constexpr std::size_t kBefore = 40;
+  std::size_t begin = 0;
+  if (line.size() > TextSearch::kMaxExcerptLength) {
+    begin = std::min(at, line.size());
+    for (std::size_t i = 0; i < kBefore && begin > 0; ++i)
+      begin = previous_char(line, begin);
+  }
+  std::size_t end = begin;
+  for (std::size_t i = 0; i < TextSearch::kMaxExcerptLength && end < line.size(); ++i)
+    end = next_char(line, end);
+  return std::string(line.substr(begin, end - begin));
+}
+
+std::string_view line_at(std::string_view content, std::size_t number) {
+  std::size_t begin = 0;
+  for (std::size_t line = 1; line < number && begin < content.size(); ++line) {
+    begin = std::min(content.find_first_of("\r\n", begin), content.size());
+    begin += content.substr(begin).starts_with("\r\n") ? 2 : 1;
+  }
+  begin = std::min(begin, content.size());
+  return content.substr(begin, std::min(content.find_first_of("\r\n", begin), content.size()) - begin);
+}
+
+}  // namespace
+
+TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensitive_(case_sensitive), query_(query) {
+  if (!case_sensitive) std::ranges::transform(query_, query_.begin(), to_ascii_lower);
+  // A key can be spread over several lines, and the text does not have the indexes of its lists.
+  const std::string_view text = query_, key = is_assignment() ? trim(text.substr(0, separator_offset())) : text;
+  for (std::size_t begin = 0, end = 0; begin <= key.size(); begin = end + 1) {
+    end = std::min(key.find_first_of(".[]", begin), key.size());
+    const std::string_view part = key.substr(begin, end - begin);
+    const bool is_index = std::ranges::all_of(part, [](char c) { return c >= '0' && c <= '9'; }) &&
+                          (key.substr(0, begin).ends_with('[') || key.substr(end).starts_with(']'));
+    if (!part.empty() && !is_index) required_substrings_.emplace_back(part);
+  }
+  // First, because a value is rarer than its key.
+  if (is_assignment()) required_substrings_.emplace(required_substrings_.begin(), trim(text.substr(separator_offset() + 1)));
+}
+
+std::size_t TextSearch::separator_offset() const {
+  return std::min(query_.find('='), query_.find(": "));
+}
+
+bool TextSearch::might_match(std::string_view content) const {
+  return std::ranges::all_of(required_substrings_,
+                             [&](const std::string& part) { return find(content, part) != std::string_view::npos; });
+}
+
+std::size_t TextSearch::find(std::string_view text, std::string_view query) const {
+  if (case_sensitive_) return text.find(query);
+  const auto found = std::ranges::search(text, query, [](char c, char lowercase) { return to_ascii_lower(c) == lowercase; });
+  if (found.empty() && !query.empty()) return std::string_view::npos;
+  return static_cast<std::size_t>(found.begin() - text.begin());
+}
+
+bool TextSearch::matches(std::string_view text) const {
+  return find(text, query_) != std::string_view::npos;
+}
+
+std::vector<TextMatch> TextSearch::find_lines(std::string_view content) const {
+  std::vector<TextMatch> found;
+  if (query_.empty()) return found;
+  LineCounter counter(content);
+  for (std::size_t from = 0; found.size() < kMaxMatches;) {
+    const std::size_t hit = find(content.substr(from), query_);
+    if (hit == std::string_view::npos) break;
+    const std::size_t at = from + hit;
+    const std::size_t before = content.substr(0, at).find_last_of("\r\n");
+    const std::size_t begin = before == std::string_view::npos ? 0 : before + 1;
+    const std::size_t end = std::min(content.find_first_of("\r\n", at), content.size());
+    found.push_back(
+        {.line = counter.line_at(at), .text = make_excerpt(content.substr(begin, end - begin), at - begin), .key = {}});
+    from = std::max(end, at + 1);
+  }
+  return found;
+}
+
+std::vector<TextMatch> TextSearch::find_keys(Format format, std::string_view content) const {
+  std::vector<TextMatch> found;
+  if (query_.empty() || !might_match(content)) return found;
+  for_each_key(format, content, [&](const KeyPosition& key) {
+    if (found.size() == kMaxMatches) return;
+    // A match that ends before this key's own part was already reported for the parent key.
+    const std::size_t from = key.segment_offset - std::min(key.segment_offset, query_.size() - 1);
+    if (!matches(key.path.substr(from))) return;
+    found.push_back({.line = key.line, .text = {}, .key = make_excerpt(key.path, from)});
+  });
+  for (TextMatch& match : found)
+    match.text = make_excerpt(line_at(content, match.line), 0);
+  return found;
+}
+
+std::vector<TextMatch> TextSearch::find_assignments(Format format, std::string_view content) const {
+  std::vector<TextMatch> found;
+  const std::string_view query = query_;
+  if (!is_assignment() || !might_match(content)) return found;
+  const std::string_view key = trim(query.substr(0, separator_offset())), value = trim(query.substr(separator_offset() + 1));
+  // Parsing is slow, so the lines of the keys are looked at first.
+  const auto has_value = [&](const TextMatch& match) {
+    return find(line_at(content, match.line), value) != std::string_view::npos;
+  };
+  const std::vector<TextMatch> candidates = TextSearch(key, case_sensitive_).find_keys(format, content);
+  if (candidates.size() < kMaxMatches && std::ranges::none_of(candidates, has_value)) return found;
+  for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
+    for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxMatches; ++i) {
+      const std::string_view name = document.keys[i].key, actual = document.keys[i].value;
+      const std::size_t from = name.size() - std::min(name.size(), key.size());
+      if (find(name.substr(from), key) != 0 || find(actual.substr(0, value.size()), value) != 0) continue;
+      const std::size_t line = document.lines[i];
+      found.push_back({.line = line, .text = make_excerpt(line_at(content, line), 0), .key = make_excerpt(name, from)});
+    }
+  }
+  return found;
+}
+
+void annotate_with_keys(std::vector<TextMatch>& matches, Format format, std::string_view content) {
+  std::map<std::size_t, int> keys_per_line;
+  for_each_key(format, content, [&](const KeyPosition& key) {
+    const auto match = std::ranges::find(matches, key.line, &TextMatch::line);
+    if (match != matches.end()) match->key = keys_per_line[key.line]++ == 0 ? make_excerpt(key.path, key.segment_offset) : "";
+  });
+}
+
+}  // namespace cc

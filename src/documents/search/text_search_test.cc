@@ -1,0 +1,135 @@
+#include "documents/search/text_search.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/key_positions.h"
+
+namespace cc {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::SizeIs;
+using testing::StartsWith;
+
+std::vector<std::string> positions(Format format, std::string_view content) {
+  EXPECT_TRUE(check_format(format, content)) << content;
+  std::vector<std::string> out;
+  for_each_key(format, content, [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}", key.line, key.path)); });
+  return out;
+}
+
+std::vector<std::string> described(const std::vector<TextMatch>& matches) {
+  std::vector<std::string> out;
+  for (const TextMatch& match : matches)
+    out.push_back(fmt::format("{}|{}|{}", match.line, match.text, match.key));
+  return out;
+}
+
+constexpr std::string_view kYaml = "server:\n  port: 8080\n  hosts:\n    - a\n    - name: b\nspring.port: 1\n";
+
+TEST(KeyPlaces, FindLinesInYaml) {
+  EXPECT_THAT(positions(Format::yaml, kYaml),
+              ElementsAre("1:server", "2:server.port", "3:server.hosts", "4:server.hosts[0]", "5:server.hosts[1]",
+                          "5:server.hosts[1].name", "6:spring.port"));
+  EXPECT_THAT(positions(Format::yaml,
+                     "\xEF\xBB\xBF"
+                     "a: {b: 1, [x, y]: 2, 80: 3}\n---\na: &x [1]\nc: *x\n"),
+              ElementsAre("1:a", "1:a.b", "1:a[]", "1:a[80]", "3:a", "3:a[0]", "4:c"));
+}
+
+TEST(KeyPlaces, FindLinesInJson) {
+  EXPECT_THAT(
+      positions(Format::json, "{\"a\": {\"b\\\"c\": [1, {\"d\": null}, []]},\r\n \"e\": \"}\", \"f\": {}}"),
+      ElementsAre("1:a", "1:a.b\"c", "1:a.b\"c[0]", "1:a.b\"c[1]", "1:a.b\"c[1].d", "1:a.b\"c[2]", "2:e", "2:f"));
+  EXPECT_THAT(positions(Format::json, "[[true],2]"), ElementsAre("1:[0]", "1:[0][0]", "1:[1]"));
+  EXPECT_THAT(positions(Format::json, "\"text\""), IsEmpty());
+}
+
+TEST(KeyPlaces, FindLinesInTomlAndProperties) {
+  EXPECT_THAT(positions(Format::toml, "x = 1\n[server]\nport = 2\nl = [1, {y = 2}]\n[server.tls]\non = true\n"),
+              ElementsAre("1:x", "2:server", "3:server.port", "4:server.l", "4:server.l[0]", "4:server.l[1]",
+                          "4:server.l[1].y", "5:server.tls", "6:server.tls.on"));
+  EXPECT_THAT(positions(Format::properties, "# a\na.b=1\\\n  2\n#---\nc : 3"), ElementsAre("2:a.b", "5:c"));
+  EXPECT_THAT(positions(Format::text, "a=1"), IsEmpty());
+}
+
+TEST(KeyPlaces, HaveTheNamesOfFlatKeys) {
+  const std::string_view json = R"({"a":{"b":[{"c":1},2]},"8080":{"d":true}})";
+  for (const Format format : {Format::json, Format::yaml}) {
+    const FlatDocuments flat = flatten(format, json).value();
+    std::vector<std::string> all;
+    for_each_key(format, json, [&](const KeyPosition& key) { all.emplace_back(key.path); });
+    for (const FlatKey& entry : flat.at(0).keys)
+      EXPECT_THAT(all, testing::Contains(entry.key));
+  }
+}
+
+TEST(TextSearch, ReturnsTheFirstMatchingLines) {
+  EXPECT_THAT(described(TextSearch("PORT").find_lines(kYaml)), ElementsAre("2|  port: 8080|", "6|spring.port: 1|"));
+  EXPECT_THAT(described(TextSearch("PORT", true).find_lines(kYaml)), IsEmpty());
+  EXPECT_THAT(TextSearch("a").find_lines("a\ra a\r\na\na"), SizeIs(4));
+  std::string many;
+  for (std::size_t i = 0; i <= TextSearch::kMaxMatches; ++i)
+    many += "a\n";
+  EXPECT_THAT(TextSearch("a").find_lines(many), SizeIs(TextSearch::kMaxMatches));
+  EXPECT_THAT(described(TextSearch("b\nc").find_lines("a\nb\nc")), ElementsAre("2|b|"));
+}
+
+TEST(TextSearch, ReturnsTheMatchingPartOfALongLine) {
+  std::string line;
+  for (int i = 0; i < 1000; ++i)
+    line += "中";
+  const auto found = TextSearch("needle").find_lines(line + "needle" + line);
+  ASSERT_THAT(found, SizeIs(1));
+  EXPECT_EQ(found[0].text.find("needle"), 40 * 3u);
+  EXPECT_EQ(found[0].text.size(), 40 * 3u + 6 + 154 * 3);
+}
+
+TEST(TextSearch, FindsNestedKeysByTheirFullName) {
+  EXPECT_THAT(described(TextSearch("Server.Port").find_keys(Format::yaml, kYaml)),
+              ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_THAT(described(TextSearch("server").find_keys(Format::yaml, kYaml)), ElementsAre("1|server:|server"))
+      << "not each key below it";
+  EXPECT_THAT(described(TextSearch("hosts[1].n").find_keys(Format::yaml, kYaml)),
+              ElementsAre("5|    - name: b|server.hosts[1].name"));
+  EXPECT_THAT(described(TextSearch("8080").find_keys(Format::yaml, kYaml)), IsEmpty()) << "that is a value";
+  EXPECT_THAT(described(TextSearch("server.nothing").find_keys(Format::yaml, kYaml)), IsEmpty());
+}
+
+TEST(TextSearch, FindsAKeyWithItsValueInEachFormat) {
+  for (const char* expected : {"server.port=8080", "Server.Port: 80", "port = 8080"})
+    EXPECT_THAT(described(TextSearch(expected).find_assignments(Format::yaml, kYaml)),
+                ElementsAre("2|  port: 8080|server.port"));
+  EXPECT_THAT(described(TextSearch("a.b=x").find_assignments(Format::json, R"({"a": {"b": "x"}})")),
+              ElementsAre(R"(1|{"a": {"b": "x"}}|a.b)"));
+  for (const char* expected : {"server.port=1", "server.port=080", "server=8080", "=8080", "server.port"})
+    EXPECT_THAT(TextSearch(expected).find_assignments(Format::yaml, kYaml), IsEmpty()) << expected;
+}
+
+TEST(TextSearch, AddsTheKeyToALineIfItIsUnique) {
+  auto matches = TextSearch("80").find_lines(kYaml);
+  annotate_with_keys(matches, Format::yaml, kYaml);
+  EXPECT_THAT(described(matches), ElementsAre("2|  port: 8080|server.port"));
+  const std::string_view small = R"({"a":80,"b":2})";
+  matches = TextSearch("80").find_lines(small);
+  annotate_with_keys(matches, Format::json, small);
+  EXPECT_THAT(described(matches), ElementsAre(R"(1|{"a":80,"b":2}|)"));
+}
+
+TEST(TextSearch, HandlesDeepAndLongKeysInLinearTime) {
+  // 20,000 keys below a key of 500,000 characters.
+  std::string content = "{\"" + std::string(500'000, 'k') + "\":{";
+  for (int i = 0; i < 20'000; ++i)
+    content += fmt::format("{}\"{}\":1", i == 0 ? "" : ",", i);
+  content += "}}";
+  const auto found = TextSearch("k.19999").find_keys(Format::json, content);
+  ASSERT_THAT(found, SizeIs(1));
+  EXPECT_THAT(found[0].key, StartsWith("kkk"));
+}
+
+}  // namespace
+}  // namespace cc

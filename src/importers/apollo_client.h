@@ -1,0 +1,65 @@
+// The admin service of a running Apollo, which serves one environment.
+#pragma once
+
+#include <map>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "base/result.h"
+#include "importers/source_client.h"
+#include "importers/source.h"
+#include "documents/import/apollo_items.h"
+
+namespace cc::importers {
+
+struct ApolloNamespace {
+  std::string cluster, name, description;
+  bool is_properties = true;
+  bool is_public = false;  // false in an application that only overrides keys of it
+
+  std::string config_name() const { return is_properties ? name + ".properties" : name; }
+};
+
+struct ApolloApplication {
+  std::string id, name, owner, department_id, department;
+  std::map<std::string, std::string> clusters{};  // with their descriptions
+  std::vector<ApolloNamespace> namespaces{};
+};
+
+// What the clients of an application need.
+struct ClientAuthInfo {
+  bool needs_credential = true;
+  std::map<std::string, std::string> secrets{};  // of Apollo's valid access keys, by their ID
+};
+
+class ApolloClient {
+ public:
+  // SourceOptions::url is the admin service, or the config service, which names it.
+  static Result<ApolloClient> connect(const SourceOptions& options);
+
+  Result<std::vector<ApolloApplication>> list_applications();
+  Result<ClientAuthInfo> fetch_client_auth(const std::string& application);
+  // Completes results of to_source_config().
+  Result<> fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
+
+ private:
+  explicit ApolloClient(SourceClient server) : server_(std::move(server)) {}
+  SourceClient server_;
+};
+
+// `definition` has the format, the comment and isPublic. Without a format, the name decides.
+ApolloNamespace parse_apollo_namespace(std::string cluster, std::string name, const boost::json::value& definition);
+// Only the names and the description.
+SourceConfig to_source_config(const std::string& application, const ApolloNamespace& ns, const std::string& shared_application);
+std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>& applications,
+                               const std::string& shared_application);
+// Sets content, release and draft. `release` is null if there is none.
+void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
+// Null for 404, and for the empty body that Apollo sends for what does not exist.
+Result<boost::json::value> fetch_apollo_json(SourceClient& server, const std::string& path);
+
+}  // namespace cc::importers

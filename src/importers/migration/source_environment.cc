@@ -1,0 +1,70 @@
+#include "importers/migration/source_environment.h"
+
+#include <memory>
+#include <utility>
+
+#include "importers/nacos_client.h"
+
+namespace cc::importers {
+namespace {
+
+Result<SourceEnvironment> list_apollo(const std::string& environment_name, const SourceOptions& options) {
+  TRY(ApolloClient server, ApolloClient::connect(options));
+  SourceEnvironment result{.source_id = environment_name == kUnnamedEnvironment ? "apollo" : "apollo:" + environment_name};
+  TRY(result.apollo_applications, server.list_applications());
+  result.configs = to_source_configs(result.apollo_applications, options.target.shared_application);
+  bool is_any_open = false;
+  for (const ApolloApplication& entry : result.apollo_applications) {
+    TRY(result.access_by_application[entry.id], server.fetch_client_auth(entry.id));
+    is_any_open = is_any_open || !result.access_by_application[entry.id].needs_credential;
+  }
+  result.access_by_application[options.target.shared_application] = {.needs_credential = !is_any_open};
+  result.fetch_configs = [shared = std::make_shared<ApolloClient>(std::move(server))](std::span<SourceConfig> configs,
+                                                                          const HistoryFilter& needs_history) {
+    return shared->fetch_configs(configs, needs_history);
+  };
+  return result;
+}
+
+Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOptions& options, const NameMappings& mappings) {
+  const std::string& id = options.environment;
+  TRY(NacosClient server, NacosClient::connect(options));
+  TRY(const std::vector<NacosConfigId> names, server.list_configs(id));
+  SourceEnvironment result{.source_id = "nacos:" + id};
+  for (const NacosConfigId& entry : names) {
+    const ConfigAddress address = mappings.resolve_nacos_address(id, entry.group, entry.data_id);
+    result.configs.push_back(
+        {.source_name = entry.source_name(), .application = address.application, .cluster = address.cluster, .name = address.name});
+  }
+  if (!names.empty()) {
+    TRY(const bool is_open, server.allows_anonymous_read(names.front()));
+    for (const auto& [application, planned] : plan.applications)
+      result.access_by_application[application].needs_credential = !is_open;
+  }
+  result.fetch_configs = [id, shared = std::make_shared<NacosClient>(std::move(server))](std::span<SourceConfig> configs,
+                                                                             const HistoryFilter& needs_history) {
+    return shared->fetch_configs(id, configs, needs_history);
+  };
+  return result;
+}
+
+}  // namespace
+
+SourceOptions make_source_options(const MigrationPlan& plan, const std::string& environment_name, SourceOptions credentials) {
+  const PlannedEnvironment& environment = plan.environments.at(environment_name);
+  const std::string& apollo_url =
+      environment.admin_service_url.empty() ? environment.config_service_url : environment.admin_service_url;
+  credentials.url = plan.kind == SourceKind::nacos ? plan.server_url : apollo_url;
+  credentials.environment = environment.nacos_namespace;
+  credentials.target.environment = environment.target;
+  credentials.target.shared_application = plan.shared_application;
+  return credentials;
+}
+
+Result<SourceEnvironment> list_source_environment(const MigrationPlan& plan, const std::string& environment_name, const SourceOptions& credentials,
+                                        const NameMappings& mappings) {
+  const SourceOptions options = make_source_options(plan, environment_name, credentials);
+  return plan.kind == SourceKind::apollo ? list_apollo(environment_name, options) : list_nacos(plan, options, mappings);
+}
+
+}  // namespace cc::importers

@@ -1,0 +1,73 @@
+// A running Nacos 1, 2 or 3. The ID of its default namespace is "public" here, in all versions.
+#pragma once
+
+#include <map>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+#include "importers/source_client.h"
+#include "importers/source.h"
+
+namespace cc::importers {
+
+// Adds /nacos to a URL without a path, and logs in if the options have a user.
+Result<SourceClient> connect_to_nacos(const SourceOptions& options);
+
+struct NacosNamespace {
+  std::string id, name, description{};
+  bool has_configs = true;
+};
+
+struct NacosConfigId {
+  std::string namespace_id, group, data_id;
+  std::string app_name{};
+
+  std::string source_name() const { return group + "/" + data_id; }
+};
+// The parts of SourceConfig::source_name.
+std::string_view nacos_group(const SourceConfig& config);
+std::string_view nacos_data_id(const SourceConfig& config);
+
+struct NacosPermission {
+  std::string role;
+  std::string resource;  // "NAMESPACE:GROUP:config/DATA_ID", with wildcards
+  std::string action;    // "r", "w" or "rw"
+};
+
+struct NacosAccounts {
+  std::map<std::string, std::string> password_hashes;    // by user
+  std::map<std::string, std::set<std::string>> members_by_role;  // by role
+  std::vector<NacosPermission> permissions;
+};
+
+class NacosClient {
+ public:
+  static Result<NacosClient> connect(const SourceOptions& options);
+
+  // Those that were created. Nacos stores configs under any ID.
+  const std::vector<NacosNamespace>& namespaces() const { return namespaces_; }
+  // The ID as this version takes it.
+  std::string to_tenant(const std::string& id) const;
+
+  // "*": of all namespaces, also of those that were never created.
+  Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
+  // Completes configs that have their source. One that was deleted meanwhile is not released.
+  Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
+  // Whether a client without a login gets this config.
+  Result<bool> allows_anonymous_read(const NacosConfigId& name);
+  Result<NacosAccounts> fetch_accounts();
+
+ private:
+  NacosClient(SourceClient server, SourceClient anonymous) : server_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
+
+  SourceClient server_, anonymous_client_;
+  bool is_nacos_3_ = false;
+  std::vector<NacosNamespace> namespaces_;
+};
+
+}  // namespace cc::importers

@@ -1,0 +1,99 @@
+#include "importers/source.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "importers/errors.h"
+#include "documents/formats/format.h"
+
+namespace cc::importers {
+namespace {
+
+constexpr std::size_t kMaxListedNames = 10;
+
+std::string format_name_list(const std::set<std::string>& names) {
+  std::vector<std::string> listed;
+  for (const std::string& name : names) {
+    if (listed.size() == kMaxListedNames) break;
+    listed.push_back(escape_unprintable(name, 80));
+  }
+  const std::string more = names.size() > listed.size() ? fmt::format(" and {} more", names.size() - listed.size()) : "";
+  return fmt::format("{}{}", fmt::join(listed, ", "), more);
+}
+
+// Selects a value of `member` in the configs: the wanted one, or the only one.
+Result<std::string> select_field_value(const std::vector<SourceConfig>& configs, std::string SourceConfig::* member, const std::string& requested,
+                           const LocalizedMessage& subject) {
+  std::set<std::string> existing;
+  for (const SourceConfig& config : configs)
+    existing.insert(config.*member);
+  if (existing.contains(requested)) return requested;
+  if (existing.size() == 1) return *existing.begin();
+  return fail(errors::ImportSourceAmbiguous{.what = subject, .names = format_name_list(existing), .name = escape_unprintable(requested)});
+}
+
+Result<> filter_and_rename(std::vector<SourceConfig>& configs, std::string SourceConfig::* member, const std::string& requested,
+                  const LocalizedMessage& subject) {
+  if (configs.empty()) return {};
+  TRY(const std::string selected, select_field_value(configs, member, requested, subject));
+  std::erase_if(configs, [&](const SourceConfig& config) { return config.*member != selected; });
+  for (SourceConfig& config : configs)
+    config.*member = requested;
+  return {};
+}
+
+}  // namespace
+
+std::string join_description(std::vector<std::string> parts) {
+  std::erase(parts, "");
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<ErrorValue>& notes) {
+  const Format format = config.format.value_or(format_from_extension(config.name));
+  const auto is_valid = [&](const std::string& content) { return check_format(format, content).has_value(); };
+  if (is_valid(config.content) && (!config.gray_releases || std::ranges::all_of(*config.gray_releases, is_valid, &SourceGrayRelease::content)))
+    return;
+  notes.emplace_back(errors::ImportNoteInvalidFormat{.source = escape_unprintable(config.source_name), .format = to_string(format)});
+  config.format = Format::text;
+}
+
+Result<> map_to_target(ImportedConfigs& imported, const ImportTarget& target) {
+  if (target.application.empty()) return {};
+  if (target.application != target.shared_application) {
+    const auto is_shared = [&](const SourceConfig& config) { return config.application == target.shared_application; };
+    std::ranges::copy_if(imported.configs, std::back_inserter(imported.skipped), is_shared);
+    const std::size_t shared = std::erase_if(imported.configs, is_shared);
+    if (shared > 0) {
+      imported.notes.emplace_back(errors::ImportNoteSharedSkipped{.count = shared, .environment = target.environment});
+    }
+  }
+  TRYV(filter_and_rename(imported.configs, &SourceConfig::application, target.application, errors::ImportApplications{}));
+  return target.cluster.empty() ? Result<>()
+                                : filter_and_rename(imported.configs, &SourceConfig::cluster, target.cluster, errors::ImportClusters{});
+}
+
+Result<ImportedConfigs> read_source(SourceKind kind, const SourceOptions& options, std::vector<ZipEntry> files) {
+  const auto read = kind == SourceKind::apollo   ? read_apollo
+                    : kind == SourceKind::consul ? read_consul
+                    : kind == SourceKind::nacos  ? read_nacos
+                                           : read_spring;
+  TRY(ImportedConfigs imported, read(options, std::move(files)));
+  // The reader of Nacos has applied both the selection and the target.
+  if (!options.applications.empty() && kind != SourceKind::nacos) {
+    std::erase_if(imported.configs, [&](const SourceConfig& config) {
+      return config.application != options.target.shared_application &&
+             std::ranges::find(options.applications, config.application) == options.applications.end();
+    });
+  }
+  if (kind != SourceKind::nacos) TRYV(map_to_target(imported, options.target));
+  std::ranges::sort(imported.configs, {}, &SourceConfig::path);
+  return imported;
+}
+
+}  // namespace cc::importers

@@ -1,0 +1,40 @@
+// What a running Nacos tells about a namespace and its clients.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "base/result.h"
+#include "importers/verification/probes.h"
+
+namespace cc::verification {
+
+struct NacosConfigName {
+  std::string group, data_id;
+  auto operator<=>(const NacosConfigName&) const = default;
+
+  std::string to_string() const { return group + "/" + data_id; }
+};
+
+struct NacosConfig {
+  bool listed = false;  // otherwise clients only listen to it
+  StringSet beta_ips{};
+  StringSet tags{};  // for which it may have another content
+  bool gray_unknown = false;
+};
+
+struct NacosCatalog {
+  std::string tenant{};  // the namespace, as this server's clients send it
+  bool is_v3 = false;
+  std::map<NacosConfigName, NacosConfig> configs{};
+  StringSet other_namespaces{};  // with configs
+  bool has_client_list = false;
+
+  std::string v1_query(const NacosConfigName& name) const;  // "dataId=…&group=…&tenant=…"
+  std::string v3_query(const NacosConfigName& name) const;
+};
+
+// `server` is logged in. `namespace_id`: of the namespace; "public" for the one without an ID.
+Result<NacosCatalog> read_nacos_catalog(SourceClient& server, const std::string& namespace_id);
+
+}  // namespace cc::verification

@@ -1,0 +1,77 @@
+#include "importers/verification/probes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/system/ip_address.h"
+
+namespace cc::verification {
+
+std::shared_ptr<const Credential> anonymous_credential() {
+  static const auto kNone = std::make_shared<const Credential>();
+  return kNone;
+}
+
+bool VerificationScope::is_selected(const ConfigAddress& address) const {
+  const ImportTarget& target = options.target;
+  const bool is_in_target = (target.application.empty() || address.application == target.application) &&
+                            (target.cluster.empty() || address.cluster == target.cluster);
+  return (is_in_target || address.application == target.shared_application) &&
+         filter(address.application + "/" + address.name, address.name);
+}
+
+const TargetConfig& VerificationScope::target_config(const ConfigAddress& address) const {
+  static const TargetConfig kNone;
+  const auto found = target_configs.find(address);
+  return found == target_configs.end() ? kNone : found->second;
+}
+
+bool is_access_denied(const http::ClientResponse& response) {
+  return response.status == 401 || response.status == 403 || response.status == 302;
+}
+
+void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const std::function<bool(const Probe&)>& requires_auth) {
+  std::map<std::string, Probe> probes;  // by application
+  for (const Probe& entry : plan.probes) {
+    if (!requires_auth(entry)) continue;
+    if (!scope.target_access_keys.contains(entry.application)) plan.limitations[Limitation::credentials_untested].insert(entry.application);
+    // A secret config is also refused in an open application.
+    if (!entry.is_secret_in_target) probes.try_emplace(entry.application, entry);
+  }
+  for (auto& [application, probe] : probes) {
+    probe.credential = anonymous_credential();
+    probe.expected_content = nullptr;
+    probe.access_only = true;
+    plan.probes.push_back(std::move(probe));
+  }
+}
+
+void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& listed, ProbePlan& plan) {
+  std::set<std::pair<std::string, std::string>> clusters;
+  for (const ConfigAddress& address : listed)
+    clusters.emplace(address.application, address.cluster);
+  const importers::SourceOptions& options = scope.options;
+  const bool is_whole_source = options.applications.empty() && options.target.application.empty();
+  for (const auto& [address, config] : scope.target_configs) {
+    if (listed.contains(address) || !scope.is_selected(address)) continue;
+    const bool in_scope = is_whole_source || address.application == options.target.application ||
+                           std::ranges::count(options.applications, address.application) > 0;
+    if (clusters.contains({address.application, address.cluster}) || (config.imported && in_scope)) {
+      plan.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::extra});
+    } else if (in_scope) {
+      plan.limitations[Limitation::target_only].insert(address.application);
+    }
+  }
+}
+
+void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan) {
+  if (scope.is_selected(address) && !scope.target_config(address).gray_rules.empty())
+    plan.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::target_gray_release});
+}
+
+bool can_probe(const GrayRule& rule) {
+  return rule.slot_count() == kGraySlotCount && rule.members.empty() &&
+         std::ranges::all_of(rule.ip_ranges, [](const std::string& entry) { return parse_ip(entry).has_value(); });
+}
+
+}  // namespace cc::verification

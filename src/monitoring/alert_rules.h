@@ -1,0 +1,44 @@
+// Alert rules that a node evaluates itself, for installations without Prometheus: conditions on its metrics, in YAML.
+//
+//   interval: 15s                     # how often the rules are evaluated
+//   repeat_interval: 4h               # interval of notifications while an alert is active
+//   webhooks: [http://10.0.0.9:8080/alerts]
+//   webhooks_file: /etc/config-center/webhooks   # alternative: one URL per line, since URLs often contain a token
+//   rules:
+//     - name: NoLeader
+//       expr: config_center_raft_has_leader == 0
+//       duration: 30s                 # how long the condition must be true; default: 0
+//       labels: {severity: critical}
+//       annotations: {summary: "Node {{ $labels.instance }} has no leader"}
+//
+// The list of rules alone is also valid. Each series for which the expression (alert_condition.h) is true is an alert. In
+// annotations, {{ $labels.NAME }} and {{ $value }} are replaced.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "monitoring/alert_condition.h"
+
+namespace cc::monitoring {
+
+struct AlertRule {
+  std::string name;
+  Condition condition;
+  std::chrono::milliseconds duration{0};
+  LabelMap labels, annotations;
+};
+
+struct AlertRules {
+  std::chrono::milliseconds interval{15'000}, repeat_interval{std::chrono::hours(4)};
+  std::vector<std::string> webhooks;
+  std::string webhooks_file;  // "": none; the caller reads the file
+  std::vector<AlertRule> rules;
+};
+// Returns invalid_argument with the place of each error, and with its line if the text is that of a `file`.
+Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file = {});
+
+}  // namespace cc::monitoring

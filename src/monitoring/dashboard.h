@@ -1,0 +1,72 @@
+// Generates Grafana dashboards from short YAML templates. Positions, colors and other details are computed.
+//
+//   name: Nodes
+//   description: The leader, and the progress of the other nodes.
+//   jobs: config_center_info            # metric whose jobs and instances can be selected; default: up
+//   refresh: 30s                        # refresh interval of the dashboard
+//   panels:
+//     - title: Entries behind
+//       description: For each node, measured by the leader.
+//       type: graph                     # or gauge, table, heatmap
+//       query: config_center_raft_peer_lag{$on}
+//       unit: short                     # a unit of Grafana
+//       legend: "node {{peer}}"
+//       refresh: 1m                     # the dashboard is refreshed at least this often
+//       max: 1                          # maximum of a gauge
+//       warning: 0.8                    # from here on yellow
+//       critical: 0.9                   # from here on red
+//       width: 12                       # in columns; the dashboard has 24
+//     - title: ...
+//       queries: [{query: ..., legend: ...}, ...]     # several queries in one panel
+//
+// In a query, `$on` is replaced by the matchers of the selected job and instance, and $__rate_interval by a range that
+// fits the displayed time.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace cc {
+class YamlFields;
+}
+
+namespace cc::monitoring {
+
+enum class PanelType { graph, gauge, table, heatmap };
+
+struct Query {
+  std::string text, legend;
+};
+
+struct Panel {
+  std::string title, description;
+  PanelType type = PanelType::graph;
+  std::vector<Query> queries;
+  std::string unit = "short";
+  std::optional<std::chrono::milliseconds> refresh_interval;
+  std::optional<double> max, warning_threshold, critical_threshold;
+  int width = 0;  // 0: default for the type
+};
+
+struct Dashboard {
+  std::string name, description;
+  std::string job_metric = "up";
+  std::chrono::milliseconds refresh_interval{30'000};
+  std::vector<Panel> panels;
+};
+
+// Returns invalid_argument with the line of each key that is unknown, missing or not applicable.
+Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file);
+// The same for a mapping in another file. What it does not set keeps its value.
+void read_dashboard(YamlFields& fields, Dashboard& dashboard);
+Result<std::chrono::milliseconds> parse_refresh_interval(std::string_view text);  // a duration above 0
+
+// The dashboard as Grafana's JSON. `uid` (at most 40 characters) must never change, because links contain it.
+std::string render_dashboard(const Dashboard& dashboard, std::string_view uid);
+
+}  // namespace cc::monitoring

@@ -1,0 +1,41 @@
+// The responses of one I/O thread, by route, method and status. Only that thread adds values; any thread can read them.
+// The thread takes the lock only for a new combination.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+
+#include "monitoring/histogram.h"
+
+namespace cc::monitoring {
+
+class RequestStats {
+ public:
+  // `duration` is empty if the duration does not measure the server, as for long polls.
+  void record(std::string_view route, std::string_view method, unsigned status,
+           std::optional<std::chrono::nanoseconds> duration);
+
+  using Key = std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
+  void merge_into(std::map<Key, std::uint64_t>& counts, std::map<std::string, Histogram::Snapshot>& latencies) const;
+
+ private:
+  struct Less {
+    using is_transparent = void;
+    template <class A, class B>
+    bool operator()(const A& a, const B& b) const {
+      return std::tuple<std::string_view, std::string_view, unsigned>(a) <
+             std::tuple<std::string_view, std::string_view, unsigned>(b);
+    }
+  };
+  mutable std::mutex mutex_;  // protects insertions while another thread reads; the owner thread reads without it
+  std::map<Key, std::atomic<std::uint64_t>, Less> counts_;
+  std::map<std::string, Histogram, std::less<>> latencies_;
+};
+
+}  // namespace cc::monitoring

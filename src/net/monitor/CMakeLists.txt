@@ -1,3 +1,0 @@
-cc_library(monitor EXTERNAL prometheus-cpp::core)
-file(GLOB runbooks CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/runbooks/*.md)
-cc_embed(cc_monitor runbooks ${runbooks})

@@ -1,0 +1,69 @@
+#include "operations/deploy/checks/alert_delivery.h"
+
+#include <cstdlib>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <yaml-cpp/yaml.h>
+
+#include "base/text/text.h"
+#include "operations/deploy/hosts/errors.h"
+
+namespace cc::deploy {
+namespace {
+
+using namespace std::chrono_literals;
+
+// The sum of all series with this name and the label integration="way".
+double sum_series(std::string_view metrics, std::string_view name, std::string_view integration) {
+  const std::string prefix = fmt::format("{}{{", name), label = fmt::format("integration=\"{}\"", integration);
+  double sum = 0;
+  for (const std::string_view line : split(metrics, '\n')) {
+    if (line.starts_with(prefix) && line.find(label) != std::string_view::npos)
+      sum += std::strtod(std::string(line.substr(line.rfind(' ') + 1)).c_str(), nullptr);
+  }
+  return sum;
+}
+
+}  // namespace
+
+std::string to_json(const TestAlert& alert) {
+  boost::json::object labels{
+      {"alertname", kTestAlert}, {"severity", "none"}, {"receiver", alert.receiver}, {"test", alert.id}};
+  if (!alert.installation.empty()) labels["installation"] = alert.installation;
+  const boost::json::object annotations{
+      {"summary", fmt::format("Test: alerts reach {}", alert.receiver)},
+      {"description", "This is a test by config-center deploy monitoring test-alert. No action is needed."}};
+  return boost::json::serialize(boost::json::array{boost::json::object{{"labels", std::move(labels)},
+                                                                       {"annotations", annotations},
+                                                                       {"startsAt", format_time(alert.starts_at)},
+                                                                       {"endsAt", format_time(alert.starts_at + 1min)}}});
+}
+
+Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config, std::string_view receiver) {
+  constexpr std::string_view kSuffix = "_configs";
+  try {
+    std::vector<std::string> names;
+    for (const YAML::Node& entry : YAML::Load(std::string(alertmanager_config))["receivers"]) {
+      names.push_back(entry["name"].as<std::string>());
+      if (names.back() != receiver) continue;
+      std::map<std::string, unsigned> integrations;
+      for (const auto& member : entry) {
+        const auto name = member.first.as<std::string>();
+        if (name.ends_with(kSuffix) && member.second.size() > 0)
+          integrations[name.substr(0, name.size() - kSuffix.size())] = static_cast<unsigned>(member.second.size());
+      }
+      return integrations;
+    }
+    return fail(errors::AlertmanagerReceiverNotFound{.name = receiver, .names = names});
+  } catch (const YAML::Exception& e) {
+    return fail(errors::AlertmanagerSettingsUnparsable{.cause = e.what()});
+  }
+}
+
+NotificationCounts parse_notification_counts(std::string_view metrics, std::string_view integration) {
+  const double failed = sum_series(metrics, "alertmanager_notification_requests_failed_total", integration);
+  return {.sent = sum_series(metrics, "alertmanager_notification_requests_total", integration) - failed, .failed = failed};
+}
+
+}  // namespace cc::run_deploy_apply

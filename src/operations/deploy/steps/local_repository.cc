@@ -1,0 +1,51 @@
+#include "operations/deploy/steps/local_repository.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/crypto/crypto.h"
+#include "operations/deploy/steps/errors.h"
+#include "operations/deploy/steps/shell_script.h"
+
+namespace cc::deploy {
+namespace {
+
+constexpr std::string_view kPackagesUploadPath = "/var/tmp/config-center-packages.tar";
+
+// Identifies a set of packages by file names and sizes, since the names contain the versions.
+std::string packages_fingerprint(const Path& directory) {
+  std::vector<std::string> files;
+  std::error_code error;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory, error)) {
+    if (entry.path().extension() == ".deb")
+      files.push_back(fmt::format("{} {}", entry.path().lexically_relative(directory).string(), entry.file_size(error)));
+  }
+  std::ranges::sort(files);
+  return sha256_hex(fmt::format("{}", fmt::join(files, "\n")));
+}
+
+}  // namespace
+
+Step make_local_repository_step(const Topology& topology, const Host& host) {
+  const ShellVariables variables =
+      apt_variables(topology) + ShellVariables{{"folder", std::string(kLocalRepositoryDir)},
+                                               {"fingerprint", packages_fingerprint(topology.packages_dir)},
+                                               {"uploaded", std::string(kPackagesUploadPath)}};
+  return {.host = host.name,
+          .name = errors::StepPackageFiles{},
+          .check = make_host_script("install", "check_package_files", variables),
+          .action = make_host_script("install", "install_package_files", variables),
+          .undo = "",
+          .upload = Upload{.local_path = topology.packages_dir, .remote_path = std::string(kPackagesUploadPath)},
+          .timeout = std::chrono::minutes(15)};
+}
+
+ShellVariables apt_variables(const Topology& topology) {
+  return {{"apt_sources", topology.packages_dir.empty() ? "" : fmt::format("{}/sources.list", kLocalRepositoryDir)}};
+}
+
+}  // namespace cc::run_deploy_apply

@@ -1,0 +1,131 @@
+#include "operations/deploy/steps/program_release.h"
+
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/system/process.h"
+#include "base/text/text.h"
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
+#include "operations/deploy/steps/local_repository.h"
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
+
+namespace cc::deploy {
+namespace {
+
+std::unexpected<Error> invalid_package_error(const Path& file, const ErrorValue& reason) {
+  return fail(errors::NotOurPackage{.file = file.string(), .cause = reason});
+}
+
+struct PackageManifest {
+  std::string name, version, dependencies, architecture;
+};
+
+Result<std::string> read_deb_field(const Path& package, const char* name, const Deadline& deadline) {
+  TRY(const ProcessResult result, run_process({"dpkg-deb", "-f", package.string(), name}, "", deadline));
+  if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
+  return std::string(trim(result.stdout_text));
+}
+
+Result<PackageManifest> read_deb_manifest(const Path& package, const Deadline& deadline) {
+  PackageManifest manifest;
+  TRY(manifest.name, read_deb_field(package, "Package", deadline));
+  TRY(manifest.version, read_deb_field(package, "Version", deadline));
+  TRY(manifest.dependencies, read_deb_field(package, "Depends", deadline));
+  TRY(manifest.architecture, read_deb_field(package, "Architecture", deadline));
+  return manifest;
+}
+
+Result<PackageManifest> read_archive_manifest(const Path& package, const Deadline& deadline) {
+  TRY(const ProcessResult result,
+      run_process({"tar", "-xzOf", package.string(), "--wildcards", "config-center-*/manifest.json"}, "", deadline));
+  if (!result.succeeded()) return invalid_package_error(package, trim(result.stderr_text));
+  boost::system::error_code error;
+  const boost::json::value root = boost::json::parse(result.stdout_text, error);
+  PackageManifest manifest;
+  for (const auto& [key, out] :
+       {std::pair("name", &manifest.name), std::pair("version", &manifest.version),
+        std::pair("depends", &manifest.dependencies), std::pair("architecture", &manifest.architecture)}) {
+    const boost::json::value* value = error || !root.is_object() ? nullptr : root.get_object().if_contains(key);
+    if (value == nullptr || !value->is_string()) return invalid_package_error(package, errors::PackageManifestLacks{.key = key});
+    *out = value->get_string();
+  }
+  return manifest;
+}
+
+}  // namespace
+
+std::string_view ProgramRelease::package_suffix() const {
+  return package_path.string().ends_with(kPackageSuffixes[1]) ? kPackageSuffixes[1] : kPackageSuffixes[0];
+}
+
+std::string ProgramRelease::install_dir() const {
+  return fmt::format("{}/releases/{}", kInstallDir, name);
+}
+
+std::string ProgramRelease::min_libc_version() const {
+  constexpr std::string_view kPrefix = "libc6 (>= ";
+  const auto found = dependencies.find(kPrefix);
+  if (found == std::string::npos) return "";
+  const auto begin = found + kPrefix.size();
+  return dependencies.substr(begin, dependencies.find_first_not_of("0123456789.", begin) - begin);
+}
+
+Result<ProgramRelease> inspect_package(const Path& package, const Deadline& deadline) {
+  TRY(const std::string bytes, read_file(package));
+  ProgramRelease release{.package_path = package};
+  TRY(const PackageManifest manifest,
+      release.package_suffix() == kPackageSuffixes[1] ? read_archive_manifest(package, deadline) : read_deb_manifest(package, deadline));
+  if (manifest.name != "config-center")
+    return invalid_package_error(package, errors::PackageOfOtherProgram{.name = manifest.name});
+  release.version = manifest.version;
+  release.dependencies = manifest.dependencies;
+  release.architecture = manifest.architecture;
+  release.name = fmt::format("{}-{}", release.version, sha256_hex(bytes).substr(0, 12));
+  return release;
+}
+
+ProgramRelease installed_release(const std::string& name) {
+  return {.name = name, .version = name.substr(0, name.rfind('-'))};
+}
+
+Stage make_release_install_stage(const Topology& topology, const ProgramRelease& release) {
+  Stage stage{.name = "package", .has_host_local_checks = true};
+  const std::string remote_path = fmt::format("/var/tmp/config-center-{}{}", release.name, release.package_suffix());
+  const ShellVariables variables =
+      apt_variables(topology) + ShellVariables{{"service_folder", std::string(kInstallDir)},
+                                               {"release", release.name},
+                                               {"current", std::string(kCurrentReleaseLink)},
+                                               {"uploaded", remote_path},
+                                               {"depends", release.dependencies}};
+  for (const std::string& host : all_node_hosts(topology)) {
+    Step step{.host = host,
+              .name = errors::StepRelease{.release = release.name},
+              .check = make_host_script("release", "check_release", variables)};
+    if (release.package_path.empty()) {
+      step.action = make_host_script("release", "refuse_missing_release", variables);
+    } else {
+      step.upload = Upload{.local_path = release.package_path, .remote_path = remote_path};
+      step.action = make_host_script("release", "install_release", variables);
+      step.timeout = std::chrono::minutes(10);
+    }
+    stage.steps.push_back(std::move(step));
+  }
+  return stage;
+}
+
+std::string release_activation_script(const ProgramRelease& release, const DeploymentRun& run) {
+  return make_host_script("release", "choose_release",
+                     {{"run", run.state_dir()}, {"current", std::string(kCurrentReleaseLink)}, {"release", release.name}});
+}
+
+std::string release_rollback_script(const DeploymentRun& run) {
+  return make_host_script("release", "choose_release_before",
+                     {{"run", run.state_dir()}, {"current", std::string(kCurrentReleaseLink)}});
+}
+
+}  // namespace cc::run_deploy_apply

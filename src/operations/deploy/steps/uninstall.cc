@@ -1,0 +1,55 @@
+#include "operations/deploy/steps/uninstall.h"
+
+#include "operations/deploy/files/cache.h"
+#include "operations/deploy/files/database.h"
+#include "operations/deploy/files/node_service.h"
+#include "operations/deploy/steps/errors.h"
+#include "operations/deploy/steps/local_repository.h"
+#include "operations/deploy/steps/shell_script.h"
+#include "operations/deploy/topology/sites.h"
+
+namespace cc::deploy {
+namespace {
+
+std::string delete_data_script(const Topology& topology, const Host& host) {
+  std::string script;
+  const auto clear_directory = [&](const char* directory) {
+    script += make_host_script("removal", "empty_folder", {{"folder", directory}});
+  };
+  if (is_host_listed(host.name, all_node_hosts(topology)))
+    script += make_host_script("removal", "remove_folder", {{"folder", topology.app.data_dir}});
+  if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
+    script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
+  if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) clear_directory("/var/lib/redis");
+  if (topology.prometheus && topology.prometheus->host == host.name) clear_directory("/var/lib/prometheus/metrics2");
+  if (topology.alertmanager && topology.alertmanager->host == host.name) clear_directory("/var/lib/prometheus/alertmanager");
+  return script;
+}
+
+}  // namespace
+
+Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
+  Stage stage{.name = "remove"};
+  const ShellVariables variables{{"kept", std::string(kDeployStateDir)}};
+  for (const Host& host : topology.hosts) {
+    std::string action;
+    if (is_host_listed(host.name, all_node_hosts(topology)))
+      action +=
+          make_host_script("removal", "remove_program",
+                      {{"node_unit", std::string(kServiceUnit)}, {"program_folder", std::string(kInstallDir)}});
+    if (!topology.packages_dir.empty())
+      action += make_host_script("removal", "remove_folder", {{"folder", std::string(kLocalRepositoryDir)}});
+    action += make_host_script("removal", "restore_original_files", variables);
+    if (!keep_data) action += delete_data_script(topology, host);
+    action += make_host_script("removal", "forget_deployments", variables);
+    stage.steps.push_back(
+        {.host = host.name,
+         .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{}) : LocalizedMessage(errors::StepRemoveFilesAndData{}),
+         .check = make_host_script("removal", "check_installation_removed", variables),
+         .action = std::move(action),
+         .undo = ""});
+  }
+  return stage;
+}
+
+}  // namespace cc::run_deploy_apply

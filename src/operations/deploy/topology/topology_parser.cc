@@ -1,0 +1,327 @@
+// Reads topology.yaml, section by section. topology_validator.cc checks that the sections fit together.
+#include <algorithm>
+
+#include "base/text/text.h"
+#include "documents/settings/yaml_fields.h"
+#include "operations/deploy/files/node_files.h"
+#include "operations/deploy/topology/errors.h"
+#include "operations/deploy/topology/topology.h"
+#include "operations/deploy/topology/topology_validator.h"
+#include "operations/deploy/topology/topology_monitoring.h"
+#include "operations/deploy/topology/topology_node_settings.h"
+
+namespace cc::deploy {
+namespace {
+
+void read_ssh(YamlFields& fields, SshOptions& ssh) {
+  fields.read("user", ssh.user);
+  fields.read("port", ssh.port);
+  fields.read("key", ssh.key_file);
+  fields.read("jump", ssh.jump_host);
+}
+
+void read_hosts(YamlFields& root, Topology& topology) {
+  SshOptions common;
+  bool sudo = true;
+  root.read_section("ssh", [&](YamlFields& fields) {
+    read_ssh(fields, common);
+    fields.read("sudo", sudo);
+  });
+  root.require("hosts", "hosts: {app1: {address: 10.0.0.21}}");
+  root.read_map("hosts", [&](const std::string& name, YamlFields& fields) {
+    Host host{.name = name, .address = {}, .sudo = sudo, .ssh = common};
+    fields.read("address", host.address);
+    fields.read("local", host.local);
+    fields.read("sudo", host.sudo);
+    fields.read_section("ssh", [&](YamlFields& ssh) { read_ssh(ssh, host.ssh); });
+    if (host.local && host.address.empty()) host.address = "127.0.0.1";
+    topology.hosts.push_back(std::move(host));
+  });
+}
+
+// A component that is present in the file gets its defaults.
+template <class Component>
+void read_component(YamlFields& components, std::string_view name, std::optional<Component>& out,
+                    const std::function<void(YamlFields&, Component&)>& read_fields) {
+  components.read_section(name, [&](YamlFields& fields) { read_fields(fields, out.emplace()); });
+}
+
+void read_load_balancer(YamlFields& fields, LoadBalancerSpec& balancer) {
+  fields.require("hosts", "[lb1, lb2]");
+  fields.read("hosts", balancer.hosts);
+  fields.read("tls_port", balancer.tls_port);
+  fields.read("port", balancer.port);
+  fields.read("stats_port", balancer.stats_port);
+  fields.read("apollo_port", balancer.apollo_port);
+  fields.read("spring_port", balancer.spring_port);
+  fields.read("virtual_address", balancer.virtual_address);
+  fields.read("interface", balancer.interface);
+  fields.read("router_id", balancer.router_id);
+}
+
+void read_app(YamlFields& fields, AppSpec& app) {
+  fields.require("hosts", "[app1, app2, app3]");
+  fields.read("hosts", app.hosts);
+  fields.read("port", app.port);
+  fields.read("raft_port", app.raft_port);
+  fields.read("metrics_port", app.metrics_port);
+  fields.read("data_dir", app.data_dir);
+  read_node_settings(fields, "settings", app.settings);
+  fields.read_section("host_settings", [&](YamlFields& by_host) {
+    for (const std::string& host : app.hosts) {
+      std::map<std::string, std::string> settings;
+      read_node_settings(by_host, host, settings);
+      if (!settings.empty()) app.host_settings.emplace(host, std::move(settings));
+    }
+  });
+}
+
+void read_database(YamlFields& fields, DatabaseSpec& database) {
+  fields.require("primary", "db1");
+  fields.read("primary", database.primary);
+  fields.read("replicas", database.replicas);
+  fields.read("port", database.port);
+  fields.read("database", database.database);
+  fields.read("username", database.username);
+  fields.read("settings", database.settings);
+}
+
+void read_cache(YamlFields& fields, CacheSpec& cache) {
+  fields.require("primary", "cache1");
+  fields.read("primary", cache.primary);
+  fields.read("replicas", cache.replicas);
+  fields.read("sentinels", cache.sentinels);
+  fields.read("port", cache.port);
+  fields.read("sentinel_port", cache.sentinel_port);
+  fields.read("primary_name", cache.primary_name);
+  fields.read("max_memory", cache.max_memory);
+  fields.read("tls", cache.tls);
+}
+
+void read_components(YamlFields& components, Topology& topology) {
+  read_component<LoadBalancerSpec>(components, "load_balancer", topology.load_balancer, read_load_balancer);
+  components.require("app", "app: {hosts: [app1]}");
+  components.read_section("app", [&](YamlFields& fields) { read_app(fields, topology.app); });
+  read_component<DatabaseSpec>(components, "database", topology.database, read_database);
+  read_component<CacheSpec>(components, "cache", topology.cache, read_cache);
+  read_component<PrometheusSpec>(components, "prometheus", topology.prometheus,
+                             [](YamlFields& fields, PrometheusSpec& prometheus) {
+                               fields.require("host", "monitor1");
+                               fields.read("host", prometheus.host);
+                               fields.read("port", prometheus.port);
+                             });
+  read_component<AlertmanagerSpec>(components, "alertmanager", topology.alertmanager,
+                               [](YamlFields& fields, AlertmanagerSpec& alertmanager) {
+                                 fields.require("host", "monitor1");
+                                 fields.read("host", alertmanager.host);
+                                 fields.read("port", alertmanager.port);
+                               });
+  read_component<GrafanaSpec>(components, "grafana", topology.grafana, [](YamlFields& fields, GrafanaSpec& grafana) {
+    fields.require("host", "monitor1");
+    fields.read("host", grafana.host);
+    fields.read("port", grafana.port);
+    fields.read("package", grafana.package);
+    fields.read("repository", grafana.repository);
+    fields.read("key_fingerprint", grafana.key_fingerprint);
+  });
+  read_component<ExportersSpec>(components, "exporters", topology.exporters, [](YamlFields& fields, ExportersSpec& exporters) {
+    fields.read("node_port", exporters.node_port);
+    fields.read("postgres_port", exporters.postgres_port);
+    fields.read("redis_port", exporters.redis_port);
+  });
+}
+
+Result<Requirements::Dependency::Type> parse_dependency_type(std::string_view text) {
+  using DependencyType = Requirements::Dependency::Type;
+  if (text == "database") return DependencyType::database;
+  if (text == "cache") return DependencyType::cache;
+  if (text == "message_queue") return DependencyType::message_queue;
+  if (text == "monitoring") return DependencyType::monitoring;
+  return fail(errors::UnknownDependencyType{.type = text});
+}
+
+void read_requirements(YamlFields& fields, Requirements& requirements) {
+  fields.read_section("hardware", [&](YamlFields& hardware) {
+    auto& [cpu, memory, disk, network] = requirements.hardware;
+    hardware.read_section("cpu", [&](YamlFields& nested) {
+      nested.read("cores", cpu.cores);
+      nested.read("threads", cpu.threads);
+      nested.read("frequency", cpu.frequency_ghz);
+    });
+    hardware.read_section("memory", [&](YamlFields& nested) {
+      nested.read("total", memory.total_gb);
+      nested.read("swap", memory.swap_gb);
+    });
+    hardware.read_section("disk", [&](YamlFields& nested) {
+      nested.read("total", disk.total_gb);
+      nested.read("iops", disk.iops);
+      nested.read("bandwidth", disk.mb_per_second);
+    });
+    hardware.read_section("network", [&](YamlFields& nested) {
+      nested.read("bandwidth", network.bandwidth_mbps);
+      nested.read("latency", network.latency_ms);
+    });
+  });
+  fields.read_section("software", [&](YamlFields& software) {
+    auto& [os, runtime, dependencies] = requirements.software;
+    software.read_section("os", [&](YamlFields& nested) {
+      nested.read("name", os.name);
+      nested.read("architecture", os.architecture);
+      nested.parse<VersionRange>("version", os.version, VersionRange::parse);
+    });
+    software.read_section("runtime", [&](YamlFields& nested) {
+      nested.parse<VersionRange>("libc", runtime.libc, VersionRange::parse);
+      nested.parse<VersionRange>("libstdc++", runtime.libstdcxx, VersionRange::parse);
+      nested.parse<VersionRange>("kernel", runtime.kernel, VersionRange::parse);
+    });
+    software.read_list("dependencies", [&](YamlFields& nested) {
+      Requirements::Dependency dependency;
+      nested.require("name", "postgresql");
+      nested.read("name", dependency.name);
+      nested.parse<VersionRange>("version", dependency.version, VersionRange::parse);
+      nested.parse<Requirements::Dependency::Type>("type", dependency.type, parse_dependency_type);
+      dependencies.push_back(std::move(dependency));
+    });
+  });
+}
+
+void read_container(YamlFields& fields, ContainerSpec& container) {
+  fields.read("base_image", container.base_image);
+  if (fields.has("ports")) container.ports.clear();
+  fields.read_list("ports", [&](YamlFields& nested) {
+    auto& port = container.ports.emplace_back();
+    nested.require("container_port", "8848");
+    nested.read("container_port", port.container_port);
+    port.host_port = port.container_port;
+    nested.read("host_port", port.host_port);
+    nested.read("protocol", port.protocol);
+    if (port.protocol != "tcp" && port.protocol != "udp") nested.add_error("protocol", errors::TopologyNotProtocol{});
+  });
+  fields.read_list("volumes", [&](YamlFields& nested) {
+    auto& volume = container.volumes.emplace_back();
+    nested.require("host_path", "./data");
+    nested.require("container_path", "/data");
+    nested.read("host_path", volume.host_path);
+    nested.read("container_path", volume.container_path);
+    nested.read("read_only", volume.read_only);
+  });
+  fields.read("environment", container.environment);
+  fields.read_section("health_check", [&](YamlFields& nested) {
+    std::vector<std::string>& command = container.health_check.command;
+    nested.read("command", command);
+    // A list can also be written as in a compose file.
+    if (!command.empty() && (command[0] == "CMD" || (command[0] == "CMD-SHELL" && command.size() <= 2)))
+      command.erase(command.begin());
+    if (command.empty() || trim(command[0]).empty() || command[0].contains('\n'))
+      nested.add_error("command", errors::TopologyNotCommand{});
+    nested.read("interval", container.health_check.interval);
+    nested.read("timeout", container.health_check.timeout);
+    nested.read("retries", container.health_check.retries);
+  });
+}
+
+Result<TlsSpec::PlainHttp> parse_plain_http(std::string_view text) {
+  if (text == "refuse") return TlsSpec::PlainHttp::refuse;
+  if (text == "serve") return TlsSpec::PlainHttp::serve;
+  return fail(errors::UnknownPlainHttpMode{});
+}
+
+void read_tls_identity(YamlFields& fields, std::vector<std::string>& names, std::string& certificate_file,
+                       std::string& key_file) {
+  fields.read("names", names);
+  fields.read("certificate_file", certificate_file);
+  fields.read("key_file", key_file);
+  if (certificate_file.empty() != key_file.empty())
+    fields.add_error("certificate_file", errors::TopologyCertificateWithoutKey{});
+}
+
+void read_site(YamlFields& fields, Site& site) {
+  fields.require("observers", "[far1, far2]");
+  fields.read("observers", site.observers);
+  fields.read("environments", site.environments);
+  read_component<LoadBalancerSpec>(fields, "load_balancer", site.load_balancer, read_load_balancer);
+  read_node_settings(fields, "settings", site.settings);
+  fields.read_section("tls",
+                 [&](YamlFields& nested) { read_tls_identity(nested, site.tls_names, site.certificate_file, site.key_file); });
+}
+
+void read_security(YamlFields& fields, SecuritySpec& security) {
+  fields.read("secrets_dir", security.secrets_dir);
+  fields.read("node_certificates", security.node_certificates);
+  fields.read_section("tls", [&](YamlFields& nested) {
+    nested.read("enabled", security.tls.enabled);
+    nested.parse<TlsSpec::PlainHttp>("plain_http", security.tls.plain_http, parse_plain_http);
+    read_tls_identity(nested, security.tls.names, security.tls.certificate_file, security.tls.key_file);
+  });
+}
+
+void read_all_sections(YamlFields& root, Topology& topology) {
+  root.require("name", "name: shop");
+  root.read("name", topology.name);
+  read_hosts(root, topology);
+  root.require("components", "components: {app: {hosts: [app1]}}");
+  root.read_section("components", [&](YamlFields& components) { read_components(components, topology); });
+  root.read_map("sites", [&](const std::string& name, YamlFields& fields) {
+    read_site(fields, topology.sites.emplace_back(Site{.name = name}));
+  });
+  root.read_section("external", [&](YamlFields& fields) { read_external_section(fields, topology); });
+  root.read("packages", topology.packages_dir);
+  root.read_section("requirements", [&](YamlFields& fields) { read_requirements(fields, topology.requirements); });
+  root.read_section("monitoring", [&](YamlFields& fields) { read_monitoring_section(fields, topology.monitoring); });
+  topology.security.node_certificates = !topology.sites.empty();
+  root.read_section("security", [&](YamlFields& fields) { read_security(fields, topology.security); });
+  root.read_section("backup", [&](YamlFields& fields) { read_backup_section(fields, topology.app); });
+  root.read_section("container", [&](YamlFields& fields) { read_container(fields, topology.container); });
+}
+
+// Whether any node has a value for the setting.
+bool is_configured(const AppSpec& app, const std::string& setting) {
+  return std::ranges::any_of(app.hosts,
+                             [&](const std::string& host) { return !configured_node_settings(app, host)[setting].empty(); });
+}
+
+}  // namespace
+
+const Host* Topology::find_host(std::string_view host_name) const {
+  for (const Host& host : hosts) {
+    if (host.name == host_name) return &host;
+  }
+  return nullptr;
+}
+
+const Host& Topology::host(std::string_view host_name) const {
+  return *find_host(host_name);
+}
+
+bool is_host_listed(std::string_view host, const std::vector<std::string>& hosts) {
+  return std::ranges::find(hosts, host) != hosts.end();
+}
+
+std::map<std::string, std::string> configured_node_settings(const AppSpec& app, std::string_view host) {
+  std::map<std::string, std::string> settings = app.settings;
+  const auto overrides = app.host_settings.find(std::string(host));
+  if (overrides == app.host_settings.end()) return settings;
+  for (const auto& [name, value] : overrides->second)
+    override_setting(settings, name, value);
+  return settings;
+}
+
+bool has_external_database(const Topology& topology) {
+  return !topology.database && is_configured(topology.app, "database.host");
+}
+
+bool has_external_cache(const Topology& topology) {
+  return !topology.cache && (is_configured(topology.app, "cache.host") || is_configured(topology.app, "cache.sentinels"));
+}
+
+Result<Topology> parse_topology(std::string_view text, std::string_view file) {
+  Topology topology;
+  YamlErrors yaml_errors(file);
+  TRYV(YamlFields::read_document(text, yaml_errors, {.type_error = errors::TopologyWithoutSections{}},
+                             [&](YamlFields& root) { read_all_sections(root, topology); }));
+  validate_topology(topology, yaml_errors);
+  TRYV(yaml_errors.to_result());
+  return topology;
+}
+
+}  // namespace cc::run_deploy_apply

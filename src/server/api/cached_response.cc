@@ -1,0 +1,96 @@
+#include "server/api/cached_response.h"
+
+#include <memory>
+#include <utility>
+
+#include "model/roles.h"
+#include "net/http/message/compression.h"
+
+namespace cc::api {
+namespace {
+
+// Compressing a text takes about as long as making one of this many times its size.
+constexpr std::uint64_t kCompressionCostFactor = 2;
+
+http::ContentEncoding select_coding(const http::Request& request, const service::ResponseKey& key) {
+  return key.has_secrets() ? http::ContentEncoding::identity : request.preferred_encoding;
+}
+
+void set_encoded_body(const service::ServiceContext& services, const http::Request& request, const service::ResponseKey& key,
+                   http::Response& response, service::CachedResponsePtr cached) {
+  // Checksums or names of secrets. With a note, the header follows in guard_secrets().
+  if (key.has_secrets() && !request.secret_access_log.has_value()) response.header("Cache-Control", "no-transform");
+  if (cached->compressed)
+    response.header("Vary", "Accept-Encoding").header("Content-Encoding", http::to_string(request.preferred_encoding));
+  set_cached_body(services, response, std::move(cached));
+}
+
+}  // namespace
+
+identity::Owner application_owner(const ConfigAddress& address) {
+  AccessKey key;
+  key.environment = address.environment;
+  key.applications = {address.application};
+  return identity::Owner::from_access_key(key);
+}
+
+void set_cached_body(const service::ServiceContext& services, http::Response& response, service::CachedResponsePtr cached) {
+  // The server counts the memory of a body that no other response has.
+  if (services.response_cache.is_overcommitted()) cached = std::make_shared<const service::CachedResponse>(*cached);
+  const std::string_view bytes = cached->bytes;
+  response.shared_body(std::move(cached), bytes);
+}
+
+bool try_set_cached_body(service::ServiceContext& services, const http::Request& request, service::ResponseKey& key,
+                     http::Response& response) {
+  key.set_encoding(std::to_underlying(select_coding(request, key)));
+  service::CachedResponsePtr cached = service::find_cached_response(services, key);
+  if (!cached) return false;
+  set_encoded_body(services, request, key, response, std::move(cached));
+  return true;
+}
+
+Task<Result<http::Response>> make_cached_response(service::ServiceContext& services, http::Request& request, http::Response response,
+                                             CachedBodySpec body) {
+  if (try_set_cached_body(services, request, body.cache_key, response)) co_return response;
+  const http::ContentEncoding coding = select_coding(request, body.cache_key);
+  const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
+    TRY(std::string text, body.build());
+    std::string compressed = http::compress_if_smaller(text, coding);
+    if (compressed.empty()) return service::CachedResponse{.bytes = std::move(text)};
+    return service::CachedResponse{.bytes = std::move(compressed), .compressed = true};
+  };
+  const std::uint64_t cost = body.estimated_bytes * (coding == http::ContentEncoding::identity ? 1 : kCompressionCostFactor);
+  CO_TRY(service::CachedResponsePtr cached, co_await service::get_or_build_response(services, body.owner, body.cache_key, cost, build));
+  set_encoded_body(services, request, body.cache_key, response, std::move(cached));
+  if (response.owned_bytes() >= service::kLargeResponseBytes) CO_TRYV(request.reserve_response_memory(response.owned_bytes()));
+  co_return response;
+}
+
+Task<> compress_content(service::ServiceContext& services, const http::Request& request, http::Response& response) {
+  const Release& release = *response.release();
+  service::ResponseKey key("content");
+  key.add_source(&release).set_encoding(std::to_underlying(request.preferred_encoding));
+  if (key.has_secrets()) co_return;
+  const bool is_from_history = release.create_revision == 0;
+  if (is_from_history) key.add_parameter(release.etag);
+  service::CachedResponsePtr cached = service::find_cached_response(services, key);
+  if (!cached) {
+    const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
+      std::string bytes = http::compress_if_smaller(response.bytes(), request.preferred_encoding);
+      const bool compressed = !bytes.empty();
+      return service::CachedResponse{.bytes = std::move(bytes), .compressed = compressed};
+    };
+    const std::uint64_t cost = response.bytes().size() * kCompressionCostFactor;
+    // The caller is not known here. A published release is compressed once, so its application can pay. Reads of the
+    // history have no such limit: they must not replace the answers of the application, or wait in its queue.
+    const identity::Owner owner =
+        is_from_history ? identity::Owner::from_ip(request.remote_address) : application_owner(release.address);
+    cached = (co_await service::get_or_build_response(services, owner, key, cost, build)).value_or(nullptr);
+  }
+  if (!cached || !cached->compressed) co_return;
+  response.header("Content-Encoding", http::to_string(request.preferred_encoding));
+  set_cached_body(services, response, std::move(cached));
+}
+
+}  // namespace cc::api

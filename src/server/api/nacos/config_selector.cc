@@ -1,0 +1,94 @@
+#include "server/api/nacos/config_selector.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "model/quote.h"
+#include "server/service/reads/config_lookup.h"
+
+namespace cc::api::nacos {
+namespace {
+
+Result<> check_name_pattern(std::string pattern, MappingKind kind) {
+  constexpr std::size_t kMaxLength = 256;
+  const std::string quoted_pattern = quote(pattern);
+  std::ranges::replace(pattern, '*', 'x');
+  if (pattern.size() <= kMaxLength && validate_external_name(kind, pattern)) return {};
+  return fail(Code::invalid_argument,
+              fmt::format("The pattern {} is invalid: use at most {} letters, digits and _ - . : *", quoted_pattern, kMaxLength));
+}
+
+}  // namespace
+
+bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release) {
+  if (release.deleted() || (release.secret() && caller.kind == identity::Caller::Kind::anonymous)) return false;
+  const AddressParts scope = split_address(release.address());
+  return caller.has_permission(Permission::read, scope.environment, scope.application);
+}
+
+ConfigSelector::NameMatcher::NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings)
+    : pattern_(std::move(pattern)), kind_(kind) {
+  for (const auto& [entry_kind, name, native_name] : mappings) {
+    const auto part = parse_group_pattern(entry_kind, name);
+    const std::string_view nacos_name = part ? part->group : std::string_view(name);
+    if (entry_kind != kind || !matches_wildcards(pattern_, nacos_name) || !by_native_name_[native_name].emplace(nacos_name).second)
+      continue;
+    bytes_ += service::WatchMemoryBudget::estimate_bytes(nacos_name) + service::WatchMemoryBudget::estimate_bytes(native_name);
+  }
+}
+
+std::vector<std::string> ConfigSelector::NameMatcher::matching_names(std::string_view native_name,
+                                                   const std::function<bool(std::string_view)>& resolves_to_config) const {
+  std::vector<std::string> names;
+  if (const auto mapped = by_native_name_.find(native_name); mapped != by_native_name_.end())
+    std::ranges::copy_if(mapped->second, std::back_inserter(names), resolves_to_config);
+  if (names.empty() && matches_wildcards(pattern_, native_name) && resolves_to_config(native_name) && validate_external_name(kind_, native_name))
+    names.emplace_back(native_name);
+  return names;
+}
+
+Result<ConfigSelector> ConfigSelector::create(const service::ServiceContext& services, const ConfigId& patterns) {
+  TRYV(check_name_pattern(patterns.group, MappingKind::nacos_group));
+  TRYV(check_name_pattern(patterns.data_id, MappingKind::nacos_data_id));
+  const std::string any = "any";
+  TRY(const ConfigAddress sample_address,
+      NameMapping(services).resolve(
+          {.tenant = patterns.tenant, .group = patterns.group.contains('*') ? any : patterns.group, .data_id = any}));
+  return ConfigSelector(services.mappings, services.mappings->list(), patterns, sample_address);
+}
+
+ConfigSelector::ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries,
+                     const ConfigId& patterns, const ConfigAddress& sample_address)
+    : mappings_(std::move(mappings)),
+      tenant_(patterns.tenant),
+      environment_(sample_address.environment),
+      application_(patterns.group.contains('*') || mappings_->has_group_patterns(patterns.group) ? "" : sample_address.application),
+      groups_(patterns.group, MappingKind::nacos_group, entries),
+      data_ids_(patterns.data_id, MappingKind::nacos_data_id, entries) {}
+
+std::string ConfigSelector::prefix() const {
+  if (application_.empty()) return environment_ + '/';
+  return fmt::format("{}/{}/{}/", environment_, application_, service::kDefaultCluster);
+}
+
+std::vector<ConfigId> ConfigSelector::matching_ids(std::string_view address) const {
+  std::vector<ConfigId> ids;
+  const AddressParts parts = split_address(address);
+  if (parts.environment != environment_ || parts.cluster != service::kDefaultCluster) return ids;
+  const auto has_name = [&](std::string_view data_id) {
+    return mappings_->resolve(MappingKind::nacos_data_id, data_id) == parts.name;
+  };
+  for (const std::string& data_id : data_ids_.matching_names(parts.name, has_name)) {
+    const auto has_application = [&](std::string_view group) {
+      return mappings_->resolve_nacos_application(group, data_id) == parts.application;
+    };
+    for (std::string& group : groups_.matching_names(parts.application, has_application))
+      ids.push_back({.tenant = tenant_, .group = std::move(group), .data_id = data_id});
+  }
+  return ids;
+}
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,40 @@
+// Responses of the gRPC services. Clients require some members, and treat null as a value: absent values are omitted.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "model/types.h"
+#include "server/service/secrets/secret_access.h"
+
+namespace cc::api::nacos {
+
+// Codes on which clients depend.
+enum class ErrorCode : int {
+  not_found = 300,     // for a query: the config does not exist
+  unregistered = 301,  // the client reconnects
+  no_handler = 302,
+  invalid = 400,
+  denied = 403,  // the client logs in again
+  failed = 500,
+  not_implemented = 501,
+  too_many_patterns = 50310,  // for a fuzzy watch: the client tells its application
+  too_many_matches = 50311,
+};
+ErrorCode to_error_code(const Error& error);
+
+// "quoted, with \n", as JSON.
+std::string quote_json(std::string_view text);
+
+// A message of the type. `json_members` begins with a comma unless it is empty: ,"changedConfigs":[]
+std::string success_reply(std::string_view type, std::string_view request_id, std::string_view json_members = "");
+std::string error_reply(std::string_view type, std::string_view request_id, ErrorCode code, std::string_view message,
+                        std::string_view json_members = "");
+
+// The responses to a ConfigQueryRequest. `json_members`: render_config_members().
+std::string render_config_members(const service::RequestContext& ctx, const Release& release);
+std::string config_reply(std::string_view request_id, std::string_view json_members);
+std::string config_not_found_reply(std::string_view request_id);
+
+}  // namespace cc::api::nacos

@@ -1,0 +1,27 @@
+// Writes one batch of the feed into the archive.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "server/archive/connection.h"
+#include "server/archive/schema.h"
+#include "store/state/feed/change_feed.h"
+
+namespace cc::archive {
+
+class BatchWriter {
+ public:
+  // Writes one batch in one transaction, which also moves the position from `from` to the end of the batch. Returns
+  // the new position. Returns nothing, and changes nothing, if the position is not `from` because another node has
+  // written. Throws.
+  std::optional<ArchivePosition> write(Connection& connection, const ArchivePosition& from, const state::FeedBatch& batch);
+
+ private:
+  void ensure_partitions(Connection& connection, const std::vector<AuditRecord>& audits);
+
+  std::set<std::string> partitions_;  // known to exist
+};
+
+}  // namespace cc::archive

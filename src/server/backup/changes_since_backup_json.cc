@@ -1,0 +1,214 @@
+#include "server/backup/changes_since_backup_json.h"
+
+#include <boost/json.hpp>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/backup/errors.h"
+
+namespace cc::backup {
+namespace {
+
+namespace json = boost::json;
+
+std::string string_member(const json::object& object, std::string_view name) {
+  return std::string(object.at(name).as_string());
+}
+std::uint64_t uint_member(const json::object& object, std::string_view name) {
+  return object.at(name).to_number<std::uint64_t>();
+}
+// Throws for an invalid time, as the other functions do.
+Timestamp time_member(const json::object& object, std::string_view name) {
+  return parse_time(string_member(object, name)).value();
+}
+
+std::string base64_member(const json::object& object, std::string_view name) {
+  return from_base64(string_member(object, name)).value();
+}
+
+std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& items) {
+  std::set<state::AccessSnapshot::RoleGrant> grants;
+  for (const json::value& item : items) {
+    const json::object& grant = item.as_object();
+    grants.insert(state::AccessSnapshot::RoleGrant{.user = string_member(grant, "user"),
+                                                .role = string_member(grant, "role"),
+                                                .environment = string_member(grant, "environment"),
+                                                .application = string_member(grant, "application"),
+                                                .team = string_member(grant, "team")});
+  }
+  return grants;
+}
+
+json::array role_grants_to_json(const std::set<state::AccessSnapshot::RoleGrant>& grants) {
+  json::array items;
+  for (const auto& grant : grants) {
+    items.push_back(json::object{{"user", grant.user},
+                               {"role", grant.role},
+                               {"environment", grant.environment},
+                               {"application", grant.application},
+                               {"team", grant.team}});
+  }
+  return items;
+}
+
+state::AccessSnapshot read_access(const json::object& object) {
+  state::AccessSnapshot access;
+  for (const json::value& item : object.at("users").as_array()) {
+    const json::object& user = item.as_object();
+    access.users[string_member(user, "name")] = {.created_ms = user.at("created_ms").to_number<std::int64_t>(),
+                                           .disabled = user.at("disabled").as_bool(),
+                                           .password_hash = base64_member(user, "sealed"),
+                                           .groups = string_member(user, "groups"),
+                                           .disabled_by_directory = user.at("disabled_by_directory").as_bool(),
+                                           .external_id = string_member(user, "account")};
+  }
+  access.grants = read_role_grants(object.at("grants").as_array());
+  access.team_grants = read_role_grants(object.at("team_grants").as_array());
+  const json::object& owners = object.at("owners").as_object();
+  for (const auto& item : owners)
+    access.owners.emplace(std::string(item.key()), string_member(owners, item.key()));
+  for (const json::value& item : object.at("team_members").as_array()) {
+    const json::object& member = item.as_object();
+    access.team_members.insert(state::AccessSnapshot::Member{.team = string_member(member, "team"),
+                                                          .is_group = member.at("is_group").as_bool(),
+                                                          .name = string_member(member, "name"),
+                                                          .admin = member.at("admin").as_bool()});
+  }
+  for (const json::value& item : object.at("keys").as_array()) {
+    const json::object& key = item.as_object();
+    access.access_keys[string_member(key, "id")] = {.encrypted_text = base64_member(key, "sealed"),
+                                       .applications = string_member(key, "applications")};
+  }
+  for (const json::value& item : object.at("subscriptions").as_array())
+    access.subscriptions.insert(std::string(item.as_string()));
+  for (const json::value& item : object.at("anonymous_read").as_array())
+    access.anonymous_read.insert(std::string(item.as_string()));
+  for (const json::value& item : object.at("withdrawn").as_array())
+    access.withdrawn_requests.insert(item.to_number<std::uint64_t>());
+  for (const json::value& item : object.at("sent_back").as_array())
+    access.sent_back_requests.insert(item.to_number<std::uint64_t>());
+  access.keyring = base64_member(object, "keyring");
+  return access;
+}
+
+json::object access_to_json(const state::AccessSnapshot& access) {
+  json::array users;
+  json::array members;
+  json::array keys;
+  for (const auto& [name, user] : access.users) {
+    users.push_back(json::object{{"name", name},
+                                 {"created_ms", user.created_ms},
+                                 {"disabled", user.disabled},
+                                 {"disabled_by_directory", user.disabled_by_directory},
+                                 {"groups", user.groups},
+                                 {"account", user.external_id},
+                                 {"sealed", to_base64(user.password_hash)}});
+  }
+  for (const auto& member : access.team_members) {
+    members.push_back(json::object{
+        {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.admin}});
+  }
+  for (const auto& [id, key] : access.access_keys)
+    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.encrypted_text)}, {"applications", key.applications}});
+  json::object out;
+  out["users"] = std::move(users);
+  out["grants"] = role_grants_to_json(access.grants);
+  out["team_grants"] = role_grants_to_json(access.team_grants);
+  out["team_members"] = std::move(members);
+  json::object owners;
+  for (const auto& [owned, team] : access.owners)
+    owners[owned] = team;
+  out["owners"] = std::move(owners);
+  out["keys"] = std::move(keys);
+  out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
+  out["anonymous_read"] = json::array(access.anonymous_read.begin(), access.anonymous_read.end());
+  out["withdrawn"] = json::array(access.withdrawn_requests.begin(), access.withdrawn_requests.end());
+  out["sent_back"] = json::array(access.sent_back_requests.begin(), access.sent_back_requests.end());
+  out["keyring"] = to_base64(access.keyring);
+  return out;
+}
+
+state::ChangesSinceBackup read_changes(const json::object& object) {
+  state::ChangesSinceBackup changes{.cluster_id = string_member(object, "cluster_id"),
+                            .backup_revision = uint_member(object, "from_revision"),
+                            .compared_at = time_member(object, "found"),
+                            .applied_index = uint_member(object, "applied"),
+                            .revision = uint_member(object, "revision"),
+                            .last_release_id = uint_member(object, "last_release"),
+                            .last_audit_id = uint_member(object, "last_audit"),
+                            .last_change_request = uint_member(object, "last_change_request"),
+                            .release_number_floor = uint_member(object, "version_floor"),
+                            .access = read_access(object.at("access").as_object())};
+  if (const json::value* const member = object.if_contains("forgotten"); member != nullptr && !member->is_null()) {
+    const json::object& purged = member->as_object();
+    changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"), time_member(purged, "time")};
+  }
+  for (const json::value& item : object.at("configs").as_array()) {
+    const json::object& config = item.as_object();
+    changes.configs.push_back({.address = string_member(config, "key"),
+                             .release_number = uint_member(config, "version"),
+                             .deleted = config.at("deleted").as_bool(),
+                             .author = string_member(config, "author"),
+                             .time = time_member(config, "time"),
+                             .gray_only = config.at("only_gray").as_bool()});
+  }
+  for (const json::value& item : object.at("others").as_array()) {
+    const json::object& other = item.as_object();
+    changes.other_changes.push_back({.action = string_member(other, "action"),
+                            .target = string_member(other, "target"),
+                            .actor = string_member(other, "actor"),
+                            .time = time_member(other, "time")});
+  }
+  return changes;
+}
+
+json::value purge_watermark_to_json(const state::PurgeWatermark& purged) {
+  if (purged.revision == 0) return nullptr;
+  return {{"release", purged.release_id}, {"revision", purged.revision}, {"time", format_time(purged.time)}};
+}
+
+}  // namespace
+
+json::object to_json(const state::ChangesSinceBackup& changes) {
+  json::array configs;
+  json::array others;
+  configs.reserve(changes.configs.size());
+  others.reserve(changes.other_changes.size());
+  for (const auto& config : changes.configs) {
+    configs.push_back({{"key", config.address},
+                       {"version", config.release_number},
+                       {"deleted", config.deleted},
+                       {"author", config.author},
+                       {"time", format_time(config.time)},
+                       {"only_gray", config.gray_only}});
+  }
+  for (const auto& other : changes.other_changes) {
+    others.push_back({{"action", other.action},
+                      {"target", other.target},
+                      {"actor", other.actor},
+                      {"time", format_time(other.time)}});
+  }
+  return {{"cluster_id", changes.cluster_id},
+          {"from_revision", changes.backup_revision},
+          {"found", format_time(changes.compared_at)},
+          {"applied", changes.applied_index},
+          {"revision", changes.revision},
+          {"last_release", changes.last_release_id},
+          {"last_audit", changes.last_audit_id},
+          {"last_change_request", changes.last_change_request},
+          {"version_floor", changes.release_number_floor},
+          {"configs", std::move(configs)},
+          {"others", std::move(others)},
+          {"access", access_to_json(changes.access)},
+          {"forgotten", purge_watermark_to_json(changes.purge_watermark)}};
+}
+
+Result<state::ChangesSinceBackup> parse_changes_since_backup(std::string_view text) {
+  try {
+    return read_changes(json::parse(text).as_object());
+  } catch (const std::exception&) {
+    return fail(errors::BackupComparisonInvalid{});
+  }
+}
+
+}  // namespace cc::backup

@@ -1,0 +1,57 @@
+#include "server/backup/scratch_directory.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "base/crypto/crypto.h"
+#include "server/backup/errors.h"
+
+namespace cc::backup {
+namespace {
+
+// Not shorter: in temp_dir, others may have folders such as "backup-2026-11", which must not be deleted.
+constexpr std::string_view kPrefix = "config-center-backup-";
+
+// Locks the folder until the descriptor is closed; -1 if another process has locked it.
+int try_lock_directory(const Path& directory) {
+  const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (fd >= 0 && ::flock(fd, LOCK_EX | LOCK_NB) == 0) return fd;
+  if (fd >= 0) ::close(fd);
+  return -1;
+}
+
+}  // namespace
+
+void for_each_abandoned_directory(const Path& parent, const std::function<void(const Path&)>& callback) {
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(parent, error), end; !error && it != end; it.increment(error)) {
+    if (!it->path().filename().string().starts_with(kPrefix)) continue;
+    const int lock_fd = try_lock_directory(it->path());
+    if (lock_fd < 0) continue;
+    callback(it->path());
+    ::close(lock_fd);
+  }
+}
+
+Result<ScratchDirectory> ScratchDirectory::create(const Path& parent) {
+  for_each_abandoned_directory(parent, [](const Path& abandoned) {
+    std::error_code ignored;
+    std::filesystem::remove_all(abandoned, ignored);
+  });
+  Path path = parent / (std::string(kPrefix) + to_hex(random_bytes(6)));
+  TRYV(make_directories(path, 0700));
+  const int lock_fd = try_lock_directory(path);
+  if (lock_fd < 0) return fail(errors::BackupFolderLocked{.folder = path.string()});
+  return ScratchDirectory(std::move(path), lock_fd);
+}
+
+ScratchDirectory::~ScratchDirectory() {
+  if (lock_fd_ < 0) return;
+  std::error_code ignored;
+  std::filesystem::remove_all(path_, ignored);
+  std::filesystem::remove(path_.parent_path(), ignored);  // only if it is empty
+  ::close(lock_fd_);
+}
+
+}  // namespace cc::backup

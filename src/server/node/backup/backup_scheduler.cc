@@ -1,0 +1,304 @@
+#include "server/node/backup/backup_scheduler.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/async/interruptible_sleep.h"
+#include "base/text/text.h"
+#include "server/backup/local_storage.h"
+#include "server/node/backup/archive_backup.h"
+#include "server/node/backup/restore.h"
+#include "server/node/backup/trial_restore.h"
+#include "server/node/logger.h"
+#include "server/node/schedule.h"
+#include "store/state/cluster_clock.h"
+#include "store/state/sqlite/inspect_file.h"
+
+namespace cc::node {
+namespace {
+
+constexpr std::chrono::milliseconds kMinBackupRetryDelay = std::chrono::seconds(30);
+constexpr std::chrono::milliseconds kMaxBackupRetryDelay = std::chrono::minutes(15);
+constexpr std::chrono::milliseconds kBackupListInterval = std::chrono::minutes(15);
+
+std::string getenv_or_empty(const char* name) {
+  const char* value = std::getenv(name);
+  return value != nullptr ? value : "";
+}
+
+// Reads the environment variables that the programs of each provider use.
+Result<std::string> read_credentials_from_env(std::string_view type) {
+  if (type == "s3") {
+    return std::string(trim(fmt::format("{} {} {}", getenv_or_empty("AWS_ACCESS_KEY_ID"),
+                                        getenv_or_empty("AWS_SECRET_ACCESS_KEY"), getenv_or_empty("AWS_SESSION_TOKEN"))));
+  }
+  if (type == "azure") return getenv_or_empty("AZURE_STORAGE_CONNECTION_STRING");
+  const std::string file = type == "gcs" ? getenv_or_empty("GOOGLE_APPLICATION_CREDENTIALS") : "";
+  if (file.empty()) return std::string();
+  return read_file(file);
+}
+
+struct ClusterClone {
+  std::string timeline{};  // empty: there is none
+  Timestamp restored_at{};         // by the clock of the copy
+};
+
+// The cluster of the latest backup, if that was restored from `local_timeline`.
+ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, const state::Timeline& local_timeline) {
+  const backup::StoredBackup* const latest = backup::find_latest(backups);
+  if (latest == nullptr) return {};
+  const state::Timeline& backup_timeline = latest->manifest->summary.timeline;
+  const auto original = std::ranges::find(backup_timeline.ancestors, local_timeline.id, &state::Timeline::Ancestor::id);
+  if (original == backup_timeline.ancestors.end()) return {};
+  return {.timeline = backup_timeline.id, .restored_at = original->ended_at};
+}
+
+}  // namespace
+
+Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, const Clock& clock,
+                                                      const std::stop_token& stop) {
+  const auto& config = settings.backup;
+  backup::StorageOptions options{.type = config.type,
+                                 .path = config.path,
+                                 .endpoint = config.endpoint,
+                                 .region = config.region,
+                                 .addressing = config.addressing,
+                                 .credentials = config.credentials,
+                                 .ca_file = config.ca_file,
+                                 .timeout = config.timeout};
+  if (config.type == "local" && config.path.empty()) options.path = (settings.data_dir / "backups").string();
+  if (options.credentials.empty()) {
+    TRY(options.credentials, read_credentials_from_env(config.type));
+  }
+  return backup::open_storage(options, clock, stop);
+}
+
+Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
+                                 const std::stop_token& stop) {
+  std::error_code error;
+  const bool is_file = std::filesystem::exists(name, error);
+  if (is_file) return backup::make_local_file(name);
+  TRY(auto storage, open_storage(settings, clock, stop));
+  std::string_view rest = name;
+  if (const std::string prefix = storage->location(""); rest.starts_with(prefix)) rest.remove_prefix(prefix.size());
+  if (rest.contains('/')) return backup::make_local_file(name);
+  std::string object_name(rest);
+  if (!rest.ends_with(backup::kFileExtension)) object_name += backup::kFileExtension;
+  return backup::FileRef{std::move(storage), std::move(object_name)};
+}
+
+Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
+                                                      const std::string& key, const Path& state_file, Timestamp now) {
+  TRY(auto backups, backup::list_backups(storage, key, now));
+  TRY(const state::Timeline local_timeline, state::read_file_timeline(state_file));
+  backup::filter_by_timeline(backups, local_timeline);
+  return backups;
+}
+
+backup::RetentionPolicy backup_retention(const Settings& settings) {
+  return {.max_backups = settings.backup.max_backups, .max_age = settings.backup.max_age};
+}
+
+backup::RevisionAgeFn make_backup_age_function(const Path& state_file) {
+  auto ages = state::read_cluster_clock(state_file);
+  if (!ages) kBackupLog.warn("cannot determine the age of backups: none is deleted by age", {{"reason", ages.error()}});
+  return [ages = std::move(ages).value_or(state::ClusterClock())](Revision revision) { return ages.revision_age(revision); };
+}
+
+BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_file, const Clock& clock)
+    : settings_(settings),
+      state_file_(state_file),
+      clock_(clock),
+      refresh_thread_([this](const std::stop_token& stop) { run_refresh_loop(stop); }) {}
+
+// A backup in a local folder is known only to the node that has made it, which may no longer be the leader.
+void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
+  const auto storage = open_storage(settings_, clock_, stop);
+  if (!storage) return;  // run() logs it
+  while (!stop.stop_requested())
+    interruptible_sleep(refresh_backup_list(*storage) ? kBackupListInterval : kMinBackupRetryDelay, stop);
+}
+
+BackupScheduler::Status BackupScheduler::status() const {
+  const std::lock_guard lock(mutex_);
+  return status_;
+}
+
+// Lists the backups and sets the status from the newest verified one, also after a start. Ignores backups with a time
+// in the future, which were made while the clock was ahead: they would delay the next backup and the alert for
+// missing backups.
+Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(const Storage& storage) {
+  const std::uint64_t number = ++refreshes_started_;
+  const Timestamp now = clock_.wall_time();
+  TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, now));
+  TRY(const state::Timeline local_timeline, state::read_file_timeline(state_file_));
+  ClusterClone clone = find_newer_clone(backups, local_timeline);
+  // Until its first backup, a restored cluster is protected by those from before the restore.
+  std::erase_if(backups, [&](const backup::StoredBackup& stored) {
+    return stored.manifest && !backup::is_in_timeline_history(local_timeline, *stored.manifest);
+  });
+  const auto latest = [&](auto get_time) {
+    std::optional<Timestamp> last;
+    for (const backup::StoredBackup& stored : backups) {
+      if (const std::optional<Timestamp> time = stored.is_verified() ? get_time(stored) : std::nullopt; time <= now)
+        last = std::max(last, time);
+    }
+    return last;
+  };
+  const auto best = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
+  const std::lock_guard lock(mutex_);
+  if (number >= applied_refresh_) {  // otherwise the other thread has a newer list
+    applied_refresh_ = number;
+    status_.last_success_at = latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->time); });
+    status_.last_verified_at = latest([](const backup::StoredBackup& stored) { return stored.verified_at; });
+    status_.last_size_bytes = best != backups.end() ? best->bytes : 0;
+    newer_clone_timeline_ = std::move(clone.timeline);
+    clone_restored_at_ = clone.restored_at;
+  }
+  backup::filter_by_timeline(backups, local_timeline);
+  return backups;
+}
+
+// Only a backup from after the restore shows that the copy has not replaced this cluster. If the clock of the copy is
+// ahead, earlier ones would not show it, and would only make the retention delete older ones.
+bool BackupScheduler::should_supersede_clone() {
+  const std::lock_guard lock(mutex_);
+  if (newer_clone_timeline_.empty()) return false;
+  if (std::exchange(reported_clone_timeline_, newer_clone_timeline_) != newer_clone_timeline_) {
+    kBackupLog.warn("a copy of this cluster makes backups in the same storage; give it another backup.storage.path",
+                    {{"timeline", reported_clone_timeline_}});
+  }
+  return clock_.wall_time() > clone_restored_at_;
+}
+
+// A failed trial restore is logged and repeated with the next backup.
+void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBackup>& backups, const std::stop_token& stop) {
+  const auto interval = settings_.backup.restored_every;
+  const auto latest = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
+  const Timestamp now = clock_.wall_time();
+  const auto is_recent = [&](const backup::StoredBackup& stored) {
+    return stored.restored_at && *stored.restored_at <= now && *stored.restored_at + interval > now;
+  };
+  if (interval.count() == 0 || latest == backups.end() || std::ranges::any_of(backups, is_recent)) return;
+  auto result = trial_restore(settings_, latest->file, settings_.temp_dir, clock_, {}, stop);
+  if (stop.stop_requested()) return;  // the next leader repeats it
+  Result<> recorded;
+  if (result) recorded = backup::mark_restored(latest->file, clock_.wall_time());
+  if (!result || !recorded) {
+    kBackupLog.error("trial restore of a backup failed",
+                     {{"file", latest->file.location()}, {"reason", result ? recorded.error() : result.error()}});
+    const std::lock_guard lock(mutex_);
+    ++status_.failures;
+    status_.last_restore_failure_at = clock_.wall_time();
+    return;
+  }
+  kBackupLog.info("trial restore of a backup succeeded", {{"file", latest->file.location()}});
+}
+
+// A failure to delete old files does not make the new backup fail. It is retried after the next backup.
+void BackupScheduler::clean_up(const Storage& storage, const std::stop_token& stop) {
+  if (const auto cleaned = backup::remove_orphans(*storage); !cleaned)
+    kBackupLog.warn("cannot delete the files of interrupted backups", {{"reason", cleaned.error()}});
+  const auto backups = refresh_backup_list(storage);
+  if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
+  trial_restore_if_due(*backups, stop);
+  if (stop.stop_requested()) return;
+  for (const backup::StoredBackup& old : backup::select_expired(*backups, backup_retention(settings_), make_backup_age_function(state_file_))) {
+    if (const auto removed = backup::remove(old); !removed) {
+      kBackupLog.warn("cannot delete an old backup", {{"reason", removed.error()}});
+    } else {
+      kBackupLog.info("deleted an old backup", {{"file", old.file.location()}});
+    }
+  }
+}
+
+// A user may have verified the backup since its verification failed here.
+void BackupScheduler::remove_unless_verified(const Storage& storage, const std::string& name) {
+  const auto backups = refresh_backup_list(storage);
+  if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
+  const auto old = std::ranges::find_if(*backups, [&](const backup::StoredBackup& stored) { return stored.file.name == name; });
+  if (old == backups->end() || old->verified_at) return;
+  if (const auto removed = backup::remove(*old); !removed)
+    kBackupLog.warn("cannot delete a backup that was not verified", {{"reason", removed.error()}});
+}
+
+Result<> BackupScheduler::create_and_verify(const Storage& storage, const std::stop_token& stop) {
+  const SteadyTime started_at = clock_.now();
+  const std::string& key = settings_.security.encryption_key;
+  const auto create = [&]() -> Result<backup::CreateResult> {
+    TRY(const backup::CreateOptions source, make_backup_source(settings_, state_file_, clock_, stop));
+    return backup::create(source, storage, key, clock_.wall_time());  // releases the snapshot of the archive afterwards
+  };
+  TRY(const backup::CreateResult created, create());
+  // Otherwise each retry would leave a backup, until the disk is full.
+  if (const std::string before = std::exchange(unverified_backup_, created.file.name); !before.empty())
+    remove_unless_verified(storage, before);
+  if (const auto& history = created.manifest.archive; history && !history->error.empty())
+    kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", history->error}});
+  TRYV(verify_backup(settings_, created.file, key, settings_.temp_dir, clock_, {}, stop));
+  TRYV(backup::mark_verified(created.file, clock_.wall_time()));
+  unverified_backup_.clear();
+  const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at);
+  kBackupLog.info("created and verified a backup", {{"file", created.file.location()},
+                                                    {"revision", created.manifest.summary.position.revision},
+                                                    {"bytes", created.bytes},
+                                                    {"took_ms", elapsed.count()}});
+  {
+    const std::lock_guard lock(mutex_);
+    status_.last_duration = elapsed;
+    ++status_.successes;
+  }
+  return {};
+}
+
+void BackupScheduler::run(const std::stop_token& stop) {
+  const auto cron = backup::CronSchedule::parse(settings_.backup.cron);
+  if (!cron) return kBackupLog.error("scheduled backups are disabled: invalid schedule", {{"reason", cron.error()}});
+  const auto storage = open_storage(settings_, clock_, stop);
+  if (!storage)
+    return kBackupLog.error("scheduled backups are disabled: cannot open the storage", {{"reason", storage.error()}});
+  if (const Path key = generated_key_path(settings_); !key.empty()) {
+    kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
+                    {{"key_file", key.string()}});
+  }
+  Timestamp since = clock_.wall_time();  // without backups the first one is made at the next scheduled time, not at each start
+  std::chrono::milliseconds retry = kMinBackupRetryDelay;
+  if (const auto found = refresh_backup_list(*storage); found && status().last_success_at) since = *status().last_success_at;
+  SteadyTime next_supersede_at = clock_.now();  // if the list after a backup fails, the copy still seems to outrank it
+  const auto is_supersede_due = [&] { return should_supersede_clone() && clock_.now() >= next_supersede_at; };
+  while (!stop.stop_requested()) {
+    if (const auto due = sleep_until_due(*cron, since, clock_, stop, is_supersede_due); !due)
+      return kBackupLog.error("scheduled backups are disabled: the schedule has no next time",
+                              {{"reason", due.error()}});
+    if (stop.stop_requested()) return;
+    const Timestamp now = clock_.wall_time();
+    {
+      const std::lock_guard lock(mutex_);
+      status_.last_attempt_at = now;
+    }
+    if (const auto created = create_and_verify(*storage, stop); !created) {
+      if (stop.stop_requested()) return;
+      kBackupLog.error("a backup failed and will be retried",
+                       {{"reason", created.error()}, {"after_s", retry.count() / 1000}});
+      {
+        const std::lock_guard lock(mutex_);
+        ++status_.failures;
+      }
+      // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.
+      const SteadyTime retry_at = clock_.now() + retry;
+      static_cast<void>(sleep_until_due(*cron, clock_.wall_time(), clock_, stop, [&] { return clock_.now() >= retry_at; }));
+      retry = std::min(2 * retry, kMaxBackupRetryDelay);
+      continue;
+    }
+    retry = kMinBackupRetryDelay;
+    next_supersede_at = clock_.now() + kBackupListInterval;
+    clean_up(*storage, stop);
+    since = clock_.wall_time();
+    if (const auto next = cron->next(now); next && *next <= since)
+      kBackupLog.warn("skipped a backup that was due while another was running", {{"due", format_time(*next)}});
+  }
+}
+
+}  // namespace cc::node

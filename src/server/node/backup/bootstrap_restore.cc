@@ -1,0 +1,89 @@
+#include "server/node/backup/bootstrap_restore.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "server/node/backup/errors.h"
+#include "server/node/backup/restore.h"
+#include "server/node/backup/backup_scheduler.h"
+#include "server/node/state_quarantine.h"
+#include "server/node/logger.h"
+#include "store/consensus/log.h"
+
+namespace cc::node {
+namespace {
+
+// Backups from before a change of the key are read with the previous one.
+Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& settings, const Clock& clock,
+                                                            const std::stop_token& stop) {
+  TRY(const auto storage, open_storage(settings, clock, stop));
+  TRY(auto backups, backup::list_backups(storage, settings.security.encryption_key, clock.wall_time()));
+  const std::string& previous = settings.security.previous_encryption_key;
+  if (previous.empty() || backups.empty() || backups.front().manifest) return backups;
+  return backup::list_backups(storage, previous, clock.wall_time());
+}
+
+Result<> restore_configured_backup(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
+  const std::string& requested = settings.backup.restore_from;
+  TRY(const auto backups, list_with_any_key(settings, clock, stop));
+  TRY(backup::FileRef file, requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
+  TRY(const std::string key, find_backup_key(settings, file));
+  TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
+  TRYV(check_not_restored_since(manifest, backups));
+  kBackupLog.info("no node has data: restoring a backup", {{"backup", file.location()}});
+  TRYV(prepare_restore(settings, {.backup = std::move(file), .peers_will_join = true, .stop = stop}, clock));
+  return {};
+}
+
+}  // namespace
+
+Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
+  if (backups.empty()) return fail(errors::NoBackupToRestore{});
+  const backup::StoredBackup* const found = backup::find_latest(backups);
+  const backup::StoredBackup& latest = found != nullptr ? *found : backups.front();
+  for (const backup::StoredBackup& stored : backups) {
+    if (!stored.manifest || !latest.manifest) {
+      if (stored.file.name < latest.file.name) continue;  // names begin with the time
+      return fail(errors::LatestBackupUnreadable{.file = stored.file.location(), .cause = stored.error});
+    }
+    if (!backup::is_in_timeline_history(latest.manifest->summary.timeline, *stored.manifest))
+      return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = stored.file.name});
+  }
+  return latest.file;
+}
+
+Result<> check_not_restored_since(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups) {
+  if (backup::find_latest(backups) == nullptr) return {};  // then `latest` is refused, and only a name can choose
+  const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
+    if (!stored.manifest) return false;
+    const state::Timeline& backup_timeline = stored.manifest->summary.timeline;
+    return !backup_timeline.id.empty() && backup_timeline.id != requested.summary.timeline.id && backup::is_in_timeline_history(backup_timeline, requested);
+  });
+  if (later == backups.end()) return {};
+  return fail(errors::RestoredSinceBackup{.backup = requested.name(), .later = later->file.name});
+}
+
+Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop) {
+  auto prepared = restore_configured_backup(settings, clock, stop);
+  if (!prepared) return fail(std::move(prepared).error().with_context("backup.restore_from"));
+  return {};
+}
+
+Result<> commit_bootstrap_restore(const Settings& settings, const DataDirectory& directory) {
+  const auto log =
+      consensus::Log::read_last_entry_id({.directory = directory.path() / "raft", .node_id = settings.raft.node_id});
+  if (log) return resolve_pending_restore(directory);  // discards it
+  if (log.error().code != Code::not_found) return fail(log.error());
+  TRY(const Path old_data_dir, commit_restore(settings, directory));
+  kBackupLog.warn(
+      "restored the backup. Users, passwords and access keys are as they were then: end again the access that has "
+      "ended "
+      "since");
+  // Anything else there belongs to the empty node.
+  std::error_code error;
+  if (old_data_dir.empty() || std::filesystem::exists(old_data_dir / kQuarantineDirectory, error)) return {};
+  return remove_tree(old_data_dir);
+}
+
+}  // namespace cc::node

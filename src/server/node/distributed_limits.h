@@ -1,0 +1,46 @@
+// Counters that all nodes share in Redis: failed logins, so that a lockout applies on all nodes; requests, so that a
+// limit applies to the whole group; and revoked tokens, which also reach a node that has no connection to the group.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+
+#include "base/clock.h"
+#include "server/identity/lockout.h"
+#include "server/identity/user_directory.h"
+#include "server/node/settings/settings.h"
+#include "server/redis/shared_counters.h"
+#include "server/service/access/rate_limiter.h"
+
+namespace cc::node {
+
+class DistributedLimits {
+ public:
+  // `on_revoked` is called for tokens that any node has revoked, on any thread. Arguments passed by reference must
+  // outlive this object.
+  DistributedLimits(const redis::ConnectOptions& redis, const Settings& settings, identity::Lockout& lockout,
+               service::RateLimiterRegistry& rate_limiters, std::function<void(const identity::RevokedTokens&)> on_revoked,
+               const Clock& clock);
+
+  void broadcast_revocations(const identity::RevokedTokens& revoked);  // thread-safe; does not block
+
+ private:
+  void on_login_failed(const std::string& subject, std::chrono::milliseconds ttl, bool fixed_window);
+  void sync_request_counts();
+  void sync_request_count(const std::string& name, service::RateLimiter& limiter);
+  void on_notice(const redis::Notice& notice);
+
+  identity::Lockout& lockout_;
+  service::RateLimiterRegistry& rate_limiters_;
+  std::function<void(const identity::RevokedTokens&)> on_revoked_;
+  const Clock& clock_;
+  struct CounterSample {
+    std::uint64_t total = 0;  // sum over all nodes
+    SteadyTime sampled_at{};
+  };
+  std::map<std::string, CounterSample> last_samples_;  // requests by client; used only on the thread of counters_
+  redis::SharedCounters counters_;    // last member: its thread uses all of the above
+};
+
+}  // namespace cc::node

@@ -1,0 +1,172 @@
+#include "server/node/leader/keyring_job.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "base/async/interruptible_sleep.h"
+#include "base/crypto/crypto.h"
+#include "model/audit_action.h"
+#include "model/encrypted_content.h"
+#include "server/node/log_future.h"
+#include "server/node/logger.h"
+#include "server/node/settings/peers.h"
+#include "store/proto/command.pb.h"
+#include "store/encryption/keyring.h"
+
+namespace cc::node {
+namespace {
+
+constexpr std::chrono::seconds kKeyringTimeout{10};
+constexpr std::chrono::milliseconds kKeyringInterval{200};  // a new observer is not ready for so long
+// Requests that began before a rotation are refused after the retirement. Nearly all end within this time.
+constexpr std::chrono::seconds kKeyRetirementDelay{1};
+constexpr std::chrono::seconds kKeyringRetryDelay{2};
+constexpr std::size_t kReencryptBatchBytes = 256u << 10;  // bytes
+
+class KeyringJob {
+ public:
+  KeyringJob(const JobContext& context, const std::stop_token& stop) : context_(context), stop_(stop) {
+    for (const std::string& key : encryption_keys_)
+      voter_public_keys_.push_back(encryption::derive_public_key(key));
+  }
+
+  // Costs nearly nothing while there is nothing to do.
+  Result<> step() const {
+    const encryption::KeyringPtr known = context_.keyring();
+    if (known && known->size() == 1 && known->observers() == desired_observers(*known)) return {};
+    LogFuture<void> barrier;  // waits for the commands of earlier leaders
+    context_.log.read_barrier(kKeyringTimeout, barrier.callback());
+    TRYV(barrier.get(stop_));
+    TRY(const state::StoredKeyring stored, context_.queries.get_keyring());
+    if (stored.generation == 0) return {};  // the first command of the cluster contains the keyring
+    if (stored.wrapped.empty()) return store_keyring(stored, encryption::Keyring::create(), AuditAction::encryption_begin, {});
+    TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(stored.wrapped, encryption_keys_));
+    if (const auto observers = desired_observers(keyring); observers != keyring.observers()) {
+      boost::json::object details;
+      for (const encryption::ObserverGrant& observer : observers)
+        details[observer.node] = boost::json::array(observer.environments.begin(), observer.environments.end());
+      return store_keyring(stored, keyring.with_observers(observers), AuditAction::encryption_share, {{"observers", details}});
+    }
+    return keyring.size() > 1 ? retire_old_keys(stored, keyring) : Result<>();
+  }
+
+ private:
+  // One that is not connected keeps its public key.
+  std::vector<encryption::ObserverGrant> desired_observers(const encryption::Keyring& keyring) const {
+    std::vector<encryption::ObserverGrant> observers;
+    for (const consensus::Status::MemberStatus& server : context_.log.status().members) {
+      if (server.membership != consensus::Membership::observer) continue;
+      const auto known = std::ranges::find(keyring.observers(), server.id.text(), &encryption::ObserverGrant::node);
+      const std::string key =
+          server.encryption_public_key.empty() && known != keyring.observers().end() ? known->public_key : server.encryption_public_key;
+      // A part for a previous key of the voters would outlast its retirement.
+      if (key.size() != voter_public_keys_.front().size() || std::ranges::count(voter_public_keys_, key) != 0) continue;
+      observers.push_back(
+          {.node = server.id.text(),
+           .public_key = key,
+           .environments = observer_environments(context_.settings.raft.observer_environments, server.id)});
+    }
+    return observers;
+  }
+
+  // The keys are deleted only after a pass has found nothing that needs them. If a command with an old key is applied
+  // during that pass, the keyring gets another number, and the log refuses the deletion.
+  Result<> retire_old_keys(const state::StoredKeyring& stored, const encryption::Keyring& keyring) const {
+    TRY(const std::uint64_t replaced, reencrypt_state(keyring));
+    if (replaced != 0) {
+      kLog.info("encrypted stored data with the new key", {{"items", replaced}});
+      interruptible_sleep(kKeyRetirementDelay, stop_);
+      return {};
+    }
+    if (context_.archive != nullptr) {
+      const auto renew = [&](EncryptedItem& item) -> Result<> {
+        TRY(auto bytes, keyring.reencrypt(item));
+        if (bytes) item.bytes = *std::move(bytes);
+        return {};
+      };
+      TRYV(context_.archive->for_each_encrypted_item(renew, true, stop_deadline()));
+    }
+    boost::json::array retired;
+    for (std::size_t i = 0; i + 1 < keyring.size(); ++i)
+      retired.emplace_back(to_hex(keyring.key_id(i)));
+    return store_keyring(stored, keyring.without_old_keys(), AuditAction::encryption_retire, {{"keys", retired}});
+  }
+
+  // One pass over one state. Returns the number of items that needed an old key.
+  Result<std::uint64_t> reencrypt_state(const encryption::Keyring& keyring) const {
+    std::uint64_t count = 0;
+    std::size_t bytes = 0;
+    log::Command batch;
+    const auto send = [&] {
+      bytes = 0;
+      return propose(std::exchange(batch, {}));
+    };
+    TRYV(context_.queries.with_deadline(stop_deadline()).for_each_encrypted_item([&](const EncryptedItem& item) -> Result<> {
+      TRY(auto renewed, keyring.reencrypt(item));
+      if (!renewed) return {};
+      ++count;
+      bytes += renewed->size();
+      log::Reencrypt::Item& entry = *batch.mutable_reencrypt()->add_items();
+      entry.set_kind(std::to_underlying(item.kind));
+      entry.set_address(item.key);
+      entry.set_name(item.name);
+      entry.set_number(item.number);
+      entry.set_old_sha256(sha256(item.bytes));
+      entry.set_content(*std::move(renewed));
+      return bytes >= kReencryptBatchBytes ? send() : Result<>();
+    }));
+    if (batch.has_reencrypt()) TRYV(send());
+    return count;
+  }
+
+  // Only a rotation changes which encryption keys unwrap it.
+  Result<> store_keyring(const state::StoredKeyring& before, const encryption::Keyring& keyring, AuditAction action,
+               const boost::json::object& details) const {
+    std::vector<std::string> keys = encryption_keys_;
+    if (!before.wrapped.empty())
+      std::erase_if(keys, [&](const std::string& key) { return !encryption::can_unwrap(before.wrapped, key); });
+    log::Command command;
+    log::PutKeyring& operation = *command.mutable_put_keyring();
+    operation.set_wrapped_keyring(keyring.wrap(keys));
+    operation.set_expected_generation(before.generation);
+    operation.set_action(std::string(to_string(action)));
+    if (!details.empty()) operation.set_details(boost::json::serialize(details));
+    return propose(std::move(command));
+  }
+
+  Result<> propose(log::Command command) const {
+    command.set_request_id(random_id());
+    command.set_time_ms(context_.clock.wall_time().time_since_epoch().count());
+    command.set_actor("system");
+    return propose_and_wait(context_.log, command.SerializeAsString(), kKeyringTimeout, stop_);
+  }
+
+  Deadline stop_deadline() const { return {context_.clock, SteadyTime::max(), stop_}; }
+
+  const JobContext& context_;
+  const std::stop_token stop_;
+  const std::vector<std::string> encryption_keys_ = encryption_keys(context_.settings);
+  std::vector<std::string> voter_public_keys_;  // the public keys of encryption_keys_
+};
+
+}  // namespace
+
+void run_keyring_job(const JobContext& context, const std::stop_token& stop) {
+  const KeyringJob job(context, stop);
+  std::string reported;
+  while (!stop.stop_requested()) {
+    const Result<> result = job.step();
+    const std::string reason = result ? "" : result.error().message;
+    if (std::exchange(reported, reason) != reason && !result && !stop.stop_requested())
+      kLog.warn("cannot update the keyring yet; retrying", {{"reason", result.error()}});
+    interruptible_sleep(result ? kKeyringInterval : kKeyringRetryDelay, stop);
+  }
+}
+
+}  // namespace cc::node

@@ -1,0 +1,138 @@
+#include "server/node/leader/ldap_user_sync.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/async/interruptible_sleep.h"
+#include "server/ldap/errors.h"
+#include "server/node/log_future.h"
+#include "server/node/logger.h"
+#include "server/service/access/ldap_login.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::node {
+namespace {
+
+class LdapUserSync {
+ public:
+  LdapUserSync(const LdapSyncDependencies& dependencies, std::stop_token stop) : dependencies_(dependencies), stop_(std::move(stop)) {}
+
+  // Leavers come first, and cost one search for hundreds of users. Groups cost searches for each user: what is not done
+  // at `next_round` is continued then, so a slow directory delays no leaver.
+  Result<> run_round(SteadyTime next_round) {
+    has_skipped_ = false;
+    TRY(std::vector<User> users, dependencies_.queries.list_users());
+    std::erase_if(users, [](const User& user) {
+      return !ldap::is_ldap_account(user.external_account) || (user.disabled && !user.disabled_by_directory);
+    });
+    if (users.empty()) return {};
+    std::vector<std::string> accounts;
+    accounts.reserve(users.size());
+    for (const User& user : users)
+      accounts.push_back(user.external_account);
+    const Deadline until_stopped(dependencies_.clock, SteadyTime::max(), stop_);
+    return dependencies_.client.with_searcher(until_stopped, [&](const ldap::UserSearcher& people) -> Result<> {
+      TRY(const Accounts found, people.find_by_account_ids(accounts));
+      for (User& user : users)
+        disable_if_inactive(user, found);
+      return update_groups(people, users, found, next_round);
+    });
+  }
+
+  // Whether an error has left a user of the last round unchanged.
+  bool has_skipped() const { return has_skipped_; }
+
+ private:
+  using Accounts = std::map<std::string, ldap::UserEntry>;
+
+  // A change that is refused is made again in the next round.
+  bool propose(log::PutUser put_user) {
+    if (stop_.stop_requested()) return false;
+    const std::string user = put_user.name();
+    log::Command command = make_system_command(dependencies_.clock.wall_time());
+    *command.mutable_put_user() = std::move(put_user);
+    const auto result = propose_and_wait(dependencies_.log, command.SerializeAsString(), std::chrono::seconds(10), stop_);
+    if (!result && result.error().code != Code::conflict && !stop_.stop_requested()) {
+      has_skipped_ = true;
+      kLog.warn("cannot change a user of the directory; retrying", {{"user", user}, {"reason", result.error()}});
+    }
+    return result.has_value();
+  }
+
+  void disable_if_inactive(User& user, const Accounts& found) {
+    const auto person = found.find(user.external_account);
+    if (user.disabled || (person != found.end() && !person->second.inactive_reason)) return;
+    log::PutUser put_user;
+    put_user.set_name(user.name);
+    put_user.set_expected_account(user.external_account);
+    put_user.set_disabled(true);
+    put_user.set_disabled_by_directory(true);
+    put_user.mutable_groups();  // none
+    if (!propose(std::move(put_user))) return;
+    user.disabled = true;
+    const std::string reason = person == found.end() ? "the account is deleted, or does not match ldap.user_filter"
+                                                     : person->second.inactive_reason->message;
+    kLog.info("disabled a user who has left the directory; see config-center key list --replace",
+              {{"user", user.name}, {"reason", reason}});
+  }
+
+  // requires: `users` are sorted by name
+  Result<> update_groups(const ldap::UserSearcher& people, const std::vector<User>& users, const Accounts& found,
+                         SteadyTime next_round) {
+    const auto first =
+        static_cast<std::size_t>(std::ranges::upper_bound(users, last_updated_, {}, &User::name) - users.begin());
+    bool has_warned = false;
+    for (std::size_t i = 0; i < users.size() && !stop_.stop_requested(); ++i) {
+      const User& user = users[(first + i) % users.size()];
+      const auto person = found.find(user.external_account);
+      if (person == found.end() || person->second.inactive_reason) continue;
+      last_updated_ = user.name;
+      const auto groups = people.list_groups(person->second);
+      if (groups) {
+        if (auto change = service::make_ldap_user_update(user, {.user = person->second, .groups = *groups}))
+          propose(*std::move(change));
+      } else if (groups.error().is<errors::LdapNoAnswer>() || groups.error().is<errors::LdapTooSlow>()) {
+        return fail(groups.error());
+      } else if (!std::exchange(has_warned, true)) {
+        has_skipped_ = true;
+        kLog.warn("cannot read the groups of a user; they stay as they are",
+                  {{"user", user.name}, {"reason", groups.error()}});
+      }
+      if (dependencies_.clock.now() >= next_round) break;
+    }
+    return {};
+  }
+
+  const LdapSyncDependencies& dependencies_;
+  const std::stop_token stop_;
+  std::string last_updated_;  // the name of a user
+  bool has_skipped_ = false;
+};
+
+}  // namespace
+
+void run_ldap_user_sync(const LdapSyncDependencies& dependencies, const std::stop_token& stop) {
+  LdapUserSync sync(dependencies, stop);
+  while (!stop.stop_requested()) {
+    const SteadyTime next_round = dependencies.clock.now() + dependencies.interval;
+    const Result<> result = sync.run_round(next_round);
+    dependencies.failing = !result || sync.has_skipped();
+    if (result) {
+      kLog.debug("checked the users of the directory");
+    } else if (!stop.stop_requested()) {
+      kLog.warn("cannot check the users of the directory; people who have left keep their access until it works",
+                {{"reason", result.error()}});
+    }
+    // A directory that needs all the time still gets a pause.
+    const auto remaining = std::chrono::duration_cast<std::chrono::milliseconds>(next_round - dependencies.clock.now());
+    interruptible_sleep(std::max(remaining, dependencies.interval / 10), stop);
+  }
+  dependencies.failing = false;  // the next leader reports it
+}
+
+}  // namespace cc::node

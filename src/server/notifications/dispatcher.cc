@@ -1,0 +1,521 @@
+#include "server/notifications/dispatcher.h"
+
+#include <sys/resource.h>
+#include <system_error>
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <random>
+#include <ranges>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/async/backoff.h"
+#include "base/async/interruptible_sleep.h"
+#include "base/log.h"
+#include "server/notifications/events.h"
+#include "server/notifications/outbound_client.h"
+#include "server/notifications/run_limiter.h"
+
+namespace cc::notifications {
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+const Logger kNotificationsLog{"notifications"};
+
+constexpr std::size_t kRecordBatchSize = 1000;
+constexpr std::size_t kFeedConnections = 8;
+constexpr milliseconds kMaxRunDuration = 5s;  // after this time, a thread reports its progress
+constexpr milliseconds kActivePollInterval = 20ms, kIdlePollInterval = 1s;
+constexpr milliseconds kReadTimeout = 10s, kRecordTimeout = 10s, kFinalRecordTimeout = 1s;
+constexpr milliseconds kMaxBackoff = 5min;
+constexpr milliseconds kRejectedMessageTtl = 1h;  // so that an invalid message does not delay others for long
+// Each record uses space in the log, so they have this minimum interval.
+constexpr milliseconds kMinRecordInterval = 5s;
+// Positions without results only save the next leader some reading. They are recorded after so many records, or after
+// so much time.
+constexpr std::uint64_t kMaxUnrecordedRecords = 10'000;
+constexpr milliseconds kMaxUnrecordedAge = 1h;
+// The state keeps so many delivered, and so many failed messages of each subscription. Earlier ones are not recorded.
+constexpr std::size_t kMaxRecorded = 300;
+// Deliveries in one entry of the log. The results of further subscriptions are in the next one.
+constexpr std::size_t kMaxDeliveriesPerEntry = 3000;
+
+std::uint64_t max_open_files() {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
+}
+
+// 1 s, 2 s, 4 s … 5 min, with random jitter.
+milliseconds backoff_delay(std::uint64_t attempts) {
+  thread_local std::minstd_rand random{std::random_device()()};
+  const milliseconds delay =
+      std::min<milliseconds>(kMaxBackoff, 1s * (1LL << std::min<std::uint64_t>(attempts - 1, 10)));
+  return delay / 2 + delay / 2 * random() / std::minstd_rand::max();
+}
+
+bool should_deliver(const Subscription& subscription, const AuditRecord& record) {
+  return (subscription.end_position == 0 || record.id <= subscription.end_position) && matches_subscription(subscription, record);
+}
+
+Delivery make_delivery(const Message& message, const DeliveryAttempt& attempt, std::uint64_t attempts, Timestamp now) {
+  const AuditRecord& first = message.changes.front().record;
+  return {.first_audit_id = first.id,
+          .last_audit_id = message.last_record_id,
+          .change_count = message.record_count,
+          .action = first.action,
+          .target = first.target,
+          .state = attempt.is_accepted() ? Delivery::State::delivered : Delivery::State::failed,
+          .time = now,
+          .attempts = attempts,
+          .status = attempt.http_status,
+          .duration = attempt.duration,
+          .response = attempt.response_excerpt};
+}
+
+}  // namespace
+
+Dispatcher::Dispatcher(Options options, Dependencies dependencies, const Clock& clock)
+    : options_(std::move(options)),
+      dependencies_(std::move(dependencies)),
+      clock_(clock),
+      max_runs_(max_concurrent_runs(max_open_files())),
+      feed_(dependencies_.state_file, kFeedConnections) {}
+Dispatcher::~Dispatcher() = default;
+
+Dispatcher::Stats Dispatcher::stats() const {
+  return {.delivered = delivered_, .failed_attempts = failed_attempts_, .abandoned = abandoned_, .failing_receivers = failing_receivers_};
+}
+
+Deadline Dispatcher::read_deadline(const std::stop_token& stop) const {
+  return {clock_, clock_.now() + kReadTimeout, stop};
+}
+
+std::string Dispatcher::message_id(std::uint64_t record_id) const {
+  return fmt::format("{}-{}", cluster_id_, record_id);
+}
+
+void Dispatcher::run(const std::stop_token& stop) {
+  Backoff backoff;
+  while (!stop.stop_requested()) {
+    const auto result = dispatch_loop(stop);
+    if (!result && !stop.stop_requested())
+      kNotificationsLog.warn("notifications cannot be sent; retrying", {{"reason", result.error()}});
+    channels_.clear();  // the next attempt continues with the positions in the state
+    orphaned_runs_.clear();
+    failing_receivers_ = 0;
+    backoff.wait(stop);
+  }
+}
+
+Result<> Dispatcher::dispatch_loop(const std::stop_token& stop) {
+  while ((cluster_id_ = dependencies_.cluster_id()).empty()) {
+    if (stop.stop_requested()) return {};
+    interruptible_sleep(100ms, stop);
+  }
+  TRYV(dependencies_.catch_up(stop));
+  generation_ = {};
+  TRY(read_position_, feed_.latest_audit_id(read_deadline(stop)));
+  while (!stop.stop_requested()) {
+    // Before the state is read, so that commits during the reading are not missed.
+    const std::uint64_t commit_count = dependencies_.commit_notifier.count();
+    TRYV(sync_subscriptions(stop));
+    TRYV(read_records(stop));
+    collect_runs();
+    start_runs(stop);
+    flush_progress(stop, false);
+    dependencies_.commit_notifier.wait(commit_count, next_poll_delay(), stop);
+  }
+  for (auto& [name, channel] : channels_) {
+    if (channel.active_run.valid()) apply_run_result(channel, channel.active_run.get());
+  }
+  flush_progress(stop, true);
+  return {};
+}
+
+milliseconds Dispatcher::next_poll_delay() const {
+  milliseconds next = kIdlePollInterval;
+  const SteadyTime now = clock_.now();
+  for (const auto& [name, channel] : channels_) {
+    if (channel.active_run.valid()) return kActivePollInterval;
+    if (channel.has_pending || channel.retry_requested)
+      next = std::min(next, std::max(std::chrono::ceil<milliseconds>(channel.next_run_at - now), 1ms));
+  }
+  return next;
+}
+
+Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
+  TRY(const auto generation, feed_.generation(read_deadline(stop)));
+  if (generation == generation_) return {};
+  std::vector<Subscription> subscriptions;
+  encryption::KeyringPtr keyring;
+  if (generation.count != 0) {
+    TRY(subscriptions, feed_.list_subscriptions(read_deadline(stop)));
+    TRY(keyring, dependencies_.keyring());
+  }
+  for (auto it = channels_.begin(); it != channels_.end();) {
+    const auto& [name, channel] = *it;
+    const auto found = std::ranges::lower_bound(subscriptions, name, {}, &Subscription::name);
+    if (found != subscriptions.end() && found->name == name && found->create_revision == channel.subscription.create_revision) {
+      ++it;
+      continue;
+    }
+    it->second.cancel.request_stop();
+    if (it->second.active_run.valid()) orphaned_runs_.push_back(std::move(it->second.active_run));
+    it = channels_.erase(it);
+  }
+  // The records are read once for all channels, from the lowest position.
+  for (Subscription& subscription : subscriptions) {
+    if (!channels_.contains(subscription.name)) read_position_ = std::min(read_position_, subscription.audit_position);
+    update_channel(std::move(subscription), keyring.get());
+  }
+  generation_ = generation;
+  return {};
+}
+
+void Dispatcher::update_channel(Subscription subscription, const encryption::Keyring* keyring) {
+  auto receiver = decrypt_receiver(keyring, subscription);
+  std::string server = receiver ? url_origin(receiver->address) : std::string();
+  const auto known = channels_.find(subscription.name);
+  if (known == channels_.end()) {
+    const std::string name = subscription.name;
+    const std::uint64_t position = subscription.audit_position;
+    const std::uint64_t attempts = subscription.failure.attempts;
+    channels_.emplace(name, Channel{.subscription = std::move(subscription),
+                                    .receiver = std::move(receiver),
+                                    .server = std::move(server),
+                                    .retry_requested = true,
+                                    .active_run = {},
+                                    .deliveries = {},
+                                    .recorded_position = position,
+                                    .recorded_attempts = attempts,
+                                    .recorded_at = clock_.now()});
+    return;
+  }
+  Channel& channel = known->second;
+  if (channel.subscription.revision == subscription.revision) return;
+  // The position in the memory of this leader is newer than the recorded one.
+  subscription.audit_position = std::max(subscription.audit_position, channel.subscription.audit_position);
+  subscription.failure = channel.subscription.failure;
+  channel.subscription = std::move(subscription);
+  channel.receiver = std::move(receiver);
+  channel.server = std::move(server);
+  channel.retry_requested = true;
+  channel.next_run_at = {};  // the changed receiver can accept messages now
+}
+
+Result<> Dispatcher::read_records(const std::stop_token& stop) {
+  if (channels_.empty()) {
+    TRY(read_position_, feed_.latest_audit_id(read_deadline(stop)));
+    return {};
+  }
+  for (bool reached_end = false; !reached_end && !stop.stop_requested();) {
+    TRY(const auto changes, feed_.read_changes(read_position_, kRecordBatchSize, read_deadline(stop)));
+    reached_end = changes.caught_up;
+    for (auto& [name, channel] : channels_) {
+      if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
+      std::uint64_t& position = channel.subscription.audit_position;
+      for (const AuditRecord& audit_record : changes.records) {
+        if (audit_record.id > position && should_deliver(channel.subscription, audit_record)) {
+          channel.has_pending = true;
+          break;
+        }
+      }
+      if (!channel.has_pending) position = std::max(position, changes.last_id);
+    }
+    read_position_ = changes.last_id;
+  }
+  return {};
+}
+
+void Dispatcher::start_runs(const std::stop_token& stop) {
+  const SteadyTime now = clock_.now();
+  std::vector<Channel*> due;
+  for (auto& [name, channel] : channels_) {
+    if ((channel.has_pending || channel.retry_requested) && !channel.active_run.valid() && channel.next_run_at <= now)
+      due.push_back(&channel);
+  }
+  if (due.empty()) return;
+  std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
+  const auto to_run = [](const Channel& channel) {
+    return RunLimiter::Run{.server = channel.server,
+                         .application = channel.subscription.application,
+                         .failing = channel.subscription.failure.attempts != 0};
+  };
+  RunLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
+  for (const auto& [name, channel] : channels_) {
+    if (channel.active_run.valid()) limit.add(to_run(channel));
+  }
+  for (Channel* const item : due) {
+    if (!limit.can_start(to_run(*item))) continue;
+    start_run(*item, stop);
+    if (item->active_run.valid()) limit.add(to_run(*item));
+  }
+}
+
+void Dispatcher::start_run(Channel& channel, const std::stop_token& stop) {
+  if (!channel.receiver) {
+    kNotificationsLog.error("the address of a subscription cannot be decrypted",
+                            {{"subscription", channel.subscription.name}, {"reason", channel.receiver.error()}});
+    channel.next_run_at = clock_.now() + kMaxBackoff;
+    return;
+  }
+  const RetryBound retry_bound = channel.retry_requested ? RetryBound(channel.recorded_position) : std::nullopt;
+  try {
+    channel.active_run = std::async(std::launch::async, [this, subscription = channel.subscription, receiver = *channel.receiver,
+                                                      retry_bound, stop, cancel = channel.cancel] {
+      std::stop_source source = cancel;
+      const std::stop_callback at_stop(stop, [&source] { source.request_stop(); });
+      return execute_run(subscription, receiver, retry_bound, cancel.get_token());
+    });
+  } catch (const std::system_error& error) {
+    kNotificationsLog.warn("a thread for a notification cannot be started; retrying",
+                           {{"subscription", channel.subscription.name}, {"reason", error.what()}});
+    channel.next_run_at = clock_.now() + kIdlePollInterval;
+    return;
+  }
+  channel.retry_requested = false;
+  channel.has_pending = false;
+}
+
+void Dispatcher::collect_runs() {
+  for (auto& [name, channel] : channels_) {
+    if (channel.active_run.valid() && channel.active_run.wait_for(0s) == std::future_status::ready)
+      apply_run_result(channel, channel.active_run.get());
+  }
+  std::erase_if(orphaned_runs_, [](const auto& item) { return item.wait_for(0s) == std::future_status::ready; });
+  failing_receivers_ = static_cast<std::uint64_t>(std::ranges::count_if(
+      channels_, [](const auto& item) { return item.second.subscription.failure.attempts != 0; }));
+}
+
+void Dispatcher::apply_run_result(Channel& channel, RunResult run) {
+  Subscription& subscription = channel.subscription;
+  const bool was_failing = subscription.failure.attempts != 0, is_failing = run.failure.attempts != 0;
+  if (is_failing && !was_failing) {
+    kNotificationsLog.warn("a receiver does not accept notifications; retrying",
+                           {{"subscription", subscription.name}, {"reason", run.failure.reason}});
+  }
+  if (was_failing && !is_failing && !run.deliveries.empty() &&
+      run.deliveries.back().state == Delivery::State::delivered)
+    kNotificationsLog.info("a receiver accepts notifications again", {{"subscription", subscription.name}});
+  subscription.audit_position = std::max(subscription.audit_position, run.position);
+  subscription.failure = std::move(run.failure);
+  if (run.failing_delivery || !is_failing) channel.failing_delivery = std::move(run.failing_delivery);  // otherwise there was no attempt
+  if (run.is_manual_retry && is_failing) channel.recorded_attempts = 0;              // the user gets the result soon
+  channel.has_pending = !run.reached_end || subscription.audit_position < read_position_;
+  channel.next_run_at = clock_.now() + (channel.retry_requested ? 0ms : run.next_delay);  // a retry was requested in the meantime
+  std::ranges::move(run.deliveries, std::back_inserter(channel.deliveries));
+  trim_deliveries(channel);
+}
+
+// Drops results that the state would not keep. Those of requested retries must be recorded: the messages would be sent
+// again.
+void Dispatcher::trim_deliveries(Channel& channel) {
+  std::size_t delivered = 0, failed = 0;
+  std::vector<Delivery> retained;
+  for (Delivery& delivery : channel.deliveries | std::views::reverse) {
+    std::size_t& count = delivery.state == Delivery::State::delivered ? delivered : failed;
+    if (delivery.first_audit_id <= channel.recorded_position || ++count <= kMaxRecorded) retained.push_back(std::move(delivery));
+  }
+  std::ranges::reverse(retained);
+  channel.deliveries = std::move(retained);
+}
+
+bool Dispatcher::should_record(const Channel& channel, SteadyTime now) const {
+  const Subscription& subscription = channel.subscription;
+  const std::uint64_t attempts = subscription.failure.attempts, recorded = channel.recorded_attempts;
+  const bool failure_changed = attempts == 0 ? recorded != 0 : attempts >= 2 * recorded;
+  if (!channel.deliveries.empty() || failure_changed) return true;
+  if (subscription.end_position != 0 && subscription.audit_position >= subscription.end_position) return true;  // then it is deleted
+  const std::uint64_t moved = subscription.audit_position - channel.recorded_position;
+  const bool has_progress = moved != 0 || subscription.failure.attempts != 0;
+  return moved >= kMaxUnrecordedRecords || (has_progress && now - channel.recorded_at >= kMaxUnrecordedAge);
+}
+
+void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
+  const SteadyTime now = clock_.now();
+  if (!is_final && now - last_recorded_at_ < kMinRecordInterval) return;
+  std::vector<const Channel*> candidates;
+  for (const auto& [name, channel] : channels_) {
+    if (should_record(channel, now)) candidates.push_back(&channel);
+  }
+  // First those with few results and a long wait, so that busy subscriptions do not keep others out of the entry.
+  std::ranges::sort(candidates, {}, [now](const Channel* item) {
+    return (item->recorded_at - now).count() / (std::ssize(item->deliveries) + 1);
+  });
+  std::vector<SubscriptionProgress> progress;
+  std::size_t results = 0;
+  for (const Channel* const item : candidates) {
+    if (results >= kMaxDeliveriesPerEntry) break;
+    const Channel& channel = *item;
+    results += channel.deliveries.size() + 1;
+    const Subscription& subscription = channel.subscription;
+    progress.push_back({.subscription = subscription.name,
+                   .created_revision = subscription.create_revision,
+                   .position = subscription.audit_position,
+                   .deliveries = channel.deliveries,
+                   .failure = subscription.failure});
+    if (channel.failing_delivery) progress.back().deliveries.push_back(*channel.failing_delivery);
+  }
+  if (progress.empty()) return;
+  last_recorded_at_ = now;
+  // After a stop request, the last results are recorded anyway, so the stop token is not used.
+  const auto recorded = dependencies_.record_progress(progress, is_final ? kFinalRecordTimeout : kRecordTimeout, is_final ? std::stop_token() : stop);
+  if (!recorded) {
+    kNotificationsLog.debug("the progress of notifications is not recorded yet", {{"reason", recorded.error()}});
+    return;
+  }
+  for (const SubscriptionProgress& item : progress) {
+    Channel& channel = channels_.at(item.subscription);
+    channel.deliveries.clear();
+    channel.recorded_position = item.position;
+    channel.recorded_attempts = item.failure.attempts;
+    channel.recorded_at = now;
+  }
+}
+
+Dispatcher::RunResult Dispatcher::execute_run(const Subscription& subscription, const Receiver& receiver,
+                                            RetryBound retry_bound, const std::stop_token& stop) {
+  RunResult run{.position = subscription.audit_position,
+          .is_manual_retry = retry_bound.has_value(),
+          .deliveries = {},
+          .failure = subscription.failure};
+  MessageSender sender(options_, cluster_id_, clock_);
+  const SteadyTime end = clock_.now() + kMaxRunDuration;
+  const auto abort_run = [&](const Error& error) {
+    if (!stop.stop_requested())
+      kNotificationsLog.warn("a notification cannot be created; retrying",
+                             {{"subscription", subscription.name}, {"reason", error}});
+    run.next_delay = 1s;
+    return run;
+  };
+  if (retry_bound) {
+    if (const auto sent = resend_deliveries(sender, subscription, receiver, *retry_bound, run, stop); !sent)
+      return abort_run(sent.error());
+  }
+  while (!run.reached_end && run.next_delay == 0ms && !stop.stop_requested() && clock_.now() < end) {
+    if (const auto sent = send_next(sender, subscription, receiver, run, stop); !sent)
+      return abort_run(sent.error());
+  }
+  return run;
+}
+
+Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription& subscription, std::uint64_t after,
+                                                              std::uint64_t last, const std::stop_token& stop) const {
+  MessageBatch batch(message_limits(subscription.receiver_type).max_commits);
+  PendingMessages pending{.last_record_id = after};
+  for (bool is_full = false; !is_full && !pending.reached_end;) {
+    const auto limit = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordBatchSize, last - pending.last_record_id));
+    TRY(auto read, feed_.read_changes(pending.last_record_id, limit, read_deadline(stop)));
+    for (AuditRecord& audit_record : read.records) {
+      const std::uint64_t id = audit_record.id;
+      is_full = id <= last && should_deliver(subscription, audit_record) && !batch.try_add(std::move(audit_record));
+      if (is_full) break;
+      pending.last_record_id = id;
+    }
+    pending.reached_end = !is_full && (read.caught_up || pending.last_record_id >= last);
+  }
+  pending.messages = std::move(batch.messages());
+  return pending;
+}
+
+Result<> Dispatcher::describe(Message& message, const Subscription& subscription, const Deadline& deadline) const {
+  if (subscription.receiver_type == ReceiverType::spring_refresh || subscription.receiver_type == ReceiverType::spring_bus_refresh) {
+    message.changes.resize(1);  // the request contains no details
+    message.changes.shrink_to_fit();
+    return {};
+  }
+  for (ChangeEvent& change : message.changes)
+    TRYV(describer_.describe(change, subscription, deadline));
+  return {};
+}
+
+// Whether a refused message has exceeded the time limit for retries.
+Result<bool> Dispatcher::should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const {
+  const milliseconds max_age = attempt.outcome.verdict == DeliveryVerdict::message_rejected
+                                   ? std::min(options_.give_up_after, kRejectedMessageTtl)
+                                   : options_.give_up_after;
+  TRY(const std::uint64_t old, feed_.last_audit_id_older_than(max_age, deadline));
+  return record_id <= old;
+}
+
+// Sends the messages of one batch of records. Sets run.all if there are no more records.
+Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, RunResult& run,
+                                   const std::stop_token& stop) {
+  const MessageLimits limits = message_limits(subscription.receiver_type);
+  const SteadyTime end = clock_.now() + kMaxRunDuration;
+  TRY(PendingMessages pending, read_messages(subscription, run.position, std::numeric_limits<std::uint64_t>::max(), stop));
+  if (!pending.messages.empty()) dependencies_.wait_for_propagation(stop);
+  for (Message& message : pending.messages) {
+    if (stop.stop_requested()) return {};
+    const std::uint64_t first = message.changes.front().record.id;
+    TRYV(describe(message, subscription, read_deadline(stop)));
+    const DeliveryAttempt attempt = sender.send(receiver, message.changes, message_id(first), stop);
+    const std::uint64_t attempts = run.failure.attempts + 1;
+    if (!attempt.is_accepted()) {
+      if (stop.stop_requested()) return {};
+      ++failed_attempts_;
+      const Timestamp since = run.failure.attempts == 0 ? clock_.wall_time() : run.failure.since;
+      run.failure = {.attempts = attempts, .since = since, .reason = attempt.response_excerpt};
+      if (attempt.http_status != 0) run.failure.reason = fmt::format("{}: {}", attempt.http_status, attempt.response_excerpt);
+      TRY(const bool give_up, should_give_up(attempt, first, read_deadline(stop)));
+      if (!give_up) {
+        run.failing_delivery = make_delivery(message, attempt, attempts, clock_.wall_time());
+        run.failing_delivery->state = Delivery::State::waiting;
+        run.next_delay = std::max<milliseconds>(backoff_delay(attempts), attempt.outcome.retry_after);
+        return {};
+      }
+      ++abandoned_;
+      kNotificationsLog.error("a notification has failed and is not retried",
+                              {{"subscription", subscription.name}, {"reason", run.failure.reason}});
+    } else {
+      ++delivered_;
+    }
+    run.failure = {};
+    run.failing_delivery.reset();
+    run.deliveries.push_back(make_delivery(message, attempt, attempts, clock_.wall_time()));
+    run.position = message.last_record_id;
+    if (limits.min_interval != 0ms || clock_.now() >= end) {
+      run.next_delay = limits.min_interval;
+      return {};
+    }
+  }
+  run.failure = {};  // also if the failing message does not match the subscription any more
+  run.failing_delivery.reset();
+  run.position = std::max(run.position, pending.last_record_id);
+  run.reached_end = pending.reached_end;
+  return {};
+}
+
+Result<> Dispatcher::resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver,
+                                    std::uint64_t last_record_id, RunResult& run, const std::stop_token& stop) {
+  TRY(const auto waiting, feed_.list_pending_deliveries(subscription.name, read_deadline(stop)));
+  for (const Delivery& before : waiting) {
+    if (stop.stop_requested() || before.first_audit_id > last_record_id) return {};  // they are ordered
+    TRY(PendingMessages pending, read_messages(subscription, before.first_audit_id - 1, before.last_audit_id, stop));
+    DeliveryAttempt attempt{.outcome = {}, .response_excerpt = "its audit records were deleted, or no longer match the subscription"};
+    if (!pending.messages.empty()) {
+      Message& message = pending.messages.front();
+      TRYV(describe(message, subscription, read_deadline(stop)));
+      attempt = sender.send(receiver, message.changes, message_id(before.first_audit_id), stop);
+      if (!attempt.is_accepted() && stop.stop_requested()) return {};
+      ++(attempt.is_accepted() ? delivered_ : failed_attempts_);
+    }
+    Delivery after = before;
+    after.state = attempt.is_accepted() ? Delivery::State::delivered : Delivery::State::failed;
+    after.time = clock_.wall_time();
+    after.attempts = before.attempts + 1;
+    after.status = attempt.http_status;
+    after.duration = attempt.duration;
+    after.response = attempt.response_excerpt;
+    run.deliveries.push_back(std::move(after));
+    interruptible_sleep(message_limits(subscription.receiver_type).min_interval, stop);
+  }
+  return {};
+}
+
+}  // namespace cc::notifications

@@ -1,0 +1,156 @@
+// Sends notifications of changes to the receivers of subscriptions. It is a projection of the audit records, and runs
+// on the leader.
+//
+// The state has a position for each subscription: audit records up to it are processed. Later records are sent in
+// order. A message is retried at increasing intervals until the receiver accepts it. After Options::give_up_after it is
+// marked as failed, and the next one is sent. Positions and results are written to the log in batches
+// (RecordDeliveries), so a new leader continues there. Messages that were sent but not recorded are sent again with the
+// same id.
+//
+// One thread reads the records. Each receiver with pending messages gets its own thread, so a receiver that hangs
+// delays neither other receivers nor publishes (run_limiter.h).
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <map>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "base/async/event_notifier.h"
+#include "base/clock.h"
+#include "model/subscription.h"
+#include "server/notifications/delivery_attempt.h"
+#include "server/notifications/change_describer.h"
+#include "server/notifications/message_batch.h"
+#include "server/notifications/options.h"
+#include "store/encryption/keyring.h"
+#include "store/state/feed/notification_feed.h"
+
+namespace cc::notifications {
+
+// The progress of a subscription.
+struct SubscriptionProgress {
+  std::string subscription{};
+  Revision created_revision = 0;
+  std::uint64_t position = 0;
+  std::vector<Delivery> deliveries{};  // since the previous report; the one that is failing now is waiting
+  Subscription::Failure failure{};
+};
+
+class Dispatcher {
+ public:
+  // The interface to the node. All functions can block for seconds, and return early when a stop is requested.
+  struct Dependencies {
+    Path state_file;
+    EventNotifier& commit_notifier;  // notified when the file has new commits
+    // Waits until the file contains everything that earlier leaders have recorded.
+    std::function<Result<>(const std::stop_token& stop)> catch_up;
+    std::function<Result<encryption::KeyringPtr>()> keyring;
+    std::function<std::string()> cluster_id;  // "" until there is a cluster
+    // Writes the progress to the log; fails after `timeout`.
+    std::function<Result<>(const std::vector<SubscriptionProgress>& progress, std::chrono::milliseconds timeout,
+                           const std::stop_token& stop)>
+        record_progress;
+    // Waits until a receiver can read all that the file contains at the other nodes of this site, too.
+    std::function<void(const std::stop_token& stop)> wait_for_propagation = [](const std::stop_token&) {};
+  };
+  // `clock` must outlive the sender.
+  Dispatcher(Options options, Dependencies dependencies, const Clock& clock);
+  ~Dispatcher();
+
+  // Runs until a stop is requested, and returns about a second later.
+  void run(const std::stop_token& stop);
+
+  // Counted since the start of the node. Thread-safe.
+  struct Stats {
+    std::uint64_t delivered = 0, failed_attempts = 0 /* attempts */, abandoned = 0;
+    std::uint64_t failing_receivers = 0;  // receivers whose latest attempt failed
+  };
+  Stats stats() const;
+  const Options& options() const { return options_; }
+
+ private:
+  // The result of one thread for one receiver.
+  struct RunResult {
+    std::uint64_t position = 0;
+    bool reached_end = false;      // no messages are left to send
+    bool is_manual_retry = false;  // a user has requested this run
+    std::vector<Delivery> deliveries{};
+    Subscription::Failure failure{};
+    std::optional<Delivery> failing_delivery{};   // the message that the receiver does not accept
+    std::chrono::milliseconds next_delay{0};  // delay before the next run
+  };
+  struct PendingMessages {
+    std::vector<Message> messages{};
+    std::uint64_t last_record_id = 0;  // they cover the audit records up to this id
+    bool reached_end = false;         // there are no further records
+  };
+  struct Channel {
+    Subscription subscription{};  // with the current position and failure
+    Result<Receiver> receiver;
+    std::string server{};       // of the receiver
+    bool has_pending = false;      // there can be records after its position
+    bool retry_requested = false;       // a user has requested a retry
+    SteadyTime next_run_at{};                 // nothing is sent before this time
+    std::stop_source cancel{};  // ends its run
+    std::future<RunResult> active_run;
+    std::vector<Delivery> deliveries{};  // not recorded yet
+    std::optional<Delivery> failing_delivery{};   // as in Run
+    std::uint64_t recorded_position = 0;
+    std::uint64_t recorded_attempts = 0;  // of the failing message
+    SteadyTime recorded_at{};
+  };
+  // Deliveries for which a user has requested a retry: those that are waiting, up to this audit record. A later one is
+  // the message that is failing now.
+  using RetryBound = std::optional<std::uint64_t>;
+
+  Result<> dispatch_loop(const std::stop_token& stop);
+  Result<> sync_subscriptions(const std::stop_token& stop);
+  void update_channel(Subscription subscription, const encryption::Keyring* keyring);
+  Result<> read_records(const std::stop_token& stop);
+  void start_runs(const std::stop_token& stop);
+  void start_run(Channel& channel, const std::stop_token& stop);
+  void collect_runs();
+  void apply_run_result(Channel& channel, RunResult run);
+  static void trim_deliveries(Channel& channel);
+  std::chrono::milliseconds next_poll_delay() const;
+  bool should_record(const Channel& channel, SteadyTime now) const;
+  void flush_progress(const std::stop_token& stop, bool is_final);
+
+  // Runs on its own thread.
+  RunResult execute_run(const Subscription& subscription, const Receiver& receiver, RetryBound retry_bound,
+              const std::stop_token& stop);
+  Result<> send_next(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, RunResult& run,
+                     const std::stop_token& stop);
+  Result<> resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t last_record_id,
+                      RunResult& run, const std::stop_token& stop);
+  Result<bool> should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const;
+  // The next messages, for audit records after the id `after` and up to the id `last`.
+  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after, std::uint64_t last,
+                                const std::stop_token& stop) const;
+  Result<> describe(Message& message, const Subscription& subscription, const Deadline& deadline) const;
+  std::string message_id(std::uint64_t record_id) const;
+  Deadline read_deadline(const std::stop_token& stop) const;
+
+  const Options options_;
+  const Dependencies dependencies_;
+  const Clock& clock_;
+  const std::size_t max_runs_;
+  const state::NotificationFeed feed_;
+  ChangeDescriber describer_{feed_, dependencies_.keyring};
+  std::string cluster_id_;
+  state::NotificationFeed::Generation generation_;
+  std::map<std::string, Channel> channels_;  // by name of the subscription
+  std::vector<std::future<RunResult>> orphaned_runs_;   // of deleted subscriptions
+  std::uint64_t read_position_ = 0;             // all channels have seen the audit records up to this id
+  SteadyTime last_recorded_at_{};
+  std::atomic<std::uint64_t> delivered_{0}, failed_attempts_{0}, abandoned_{0}, failing_receivers_{0};
+};
+
+}  // namespace cc::notifications

@@ -1,0 +1,286 @@
+#include "server/notifications/message_text.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/audit_action.h"
+#include "server/notifications/detail_lines.h"
+#include "server/notifications/public_details.h"
+
+namespace cc::notifications {
+namespace {
+
+constexpr std::size_t kMaxComment = 500, kMaxTitle = 120;
+
+struct ActionTemplate {
+  AuditAction action;
+  std::string_view english, chinese;  // {} is replaced by the target
+};
+constexpr auto kActionTemplates = std::to_array<ActionTemplate>({
+    {AuditAction::config_publish, "published {}", "发布了 {}"},
+    {AuditAction::config_import, "imported {}", "导入了 {}"},
+    {AuditAction::config_delete, "deleted {}", "删除了 {}"},
+    {AuditAction::config_rollback, "rolled back {}", "回滚了 {}"},
+    {AuditAction::config_restore, "restored the configs of {} from a backup", "从备份恢复了 {} 的配置"},
+    {AuditAction::release_fail, "found that instances are failing with {}", "发现实例出现故障，其配置为 {}"},
+    {AuditAction::draft_save, "saved a draft of {}", "保存了 {} 的草稿"},
+    {AuditAction::draft_discard, "discarded the draft of {}", "丢弃了 {} 的草稿"},
+    {AuditAction::draft_promote, "prepared a draft of {} from another environment", "从其他环境同步了 {} 的草稿"},
+    {AuditAction::gray_start, "started a gray release of {}", "开始了 {} 的灰度发布"},
+    {AuditAction::gray_change, "changed the gray release of {}", "修改了 {} 的灰度发布"},
+    {AuditAction::gray_wait, "cannot continue the gray release of {}", "暂时无法推进 {} 的灰度发布"},
+    {AuditAction::gray_promote, "promoted the gray release of {}", "将 {} 的灰度发布转为全量发布"},
+    {AuditAction::gray_abandon, "abandoned the gray release of {}", "放弃了 {} 的灰度发布"},
+    {AuditAction::change_request_open, "opened the change request {}", "提交了变更申请 {}"},
+    {AuditAction::change_request_update, "updated the change request {}", "更新了变更申请 {}"},
+    {AuditAction::change_request_comment, "commented on the change request {}", "评论了变更申请 {}"},
+    {AuditAction::change_request_approve, "approved the change request {}", "批准了变更申请 {}"},
+    {AuditAction::change_request_send_back, "requested changes to the change request {}", "退回了变更申请 {}"},
+    {AuditAction::change_request_resolve, "resolved a thread on the change request {}", "解决了变更申请 {} 的一个讨论"},
+    {AuditAction::change_request_unresolve, "reopened a thread on the change request {}",
+     "重新打开了变更申请 {} 的一个讨论"},
+    {AuditAction::change_request_schedule, "scheduled the change request {} for publishing",
+     "设置了变更申请 {} 的定时发布"},
+    {AuditAction::change_request_fail, "could not publish the change request {} at its scheduled time",
+     "未能定时发布变更申请 {}"},
+    {AuditAction::change_request_unschedule, "cancelled the scheduled publish of the change request {}",
+     "取消了变更申请 {} 的定时发布"},
+    {AuditAction::change_request_withdraw, "withdrew the change request {}", "撤回了变更申请 {}"},
+    {AuditAction::change_request_gray, "published the change request {} to some instances",
+     "对部分实例发布了变更申请 {}"},
+    {AuditAction::change_request_gray_hold, "paused the gray release of the change request {}",
+     "暂停了变更申请 {} 的灰度发布"},
+    {AuditAction::change_request_gray_abandon, "abandoned the gray release of the change request {}",
+     "放弃了变更申请 {} 的灰度发布"},
+    {AuditAction::change_request_publish, "published the change request {}", "发布了变更申请 {}"},
+    {AuditAction::schema_put, "saved the schema {}", "保存了 Schema {}"},
+    {AuditAction::schema_delete, "deleted the schema {}", "删除了 Schema {}"},
+    {AuditAction::mapping_put, "set the mapping {}", "设置了名称映射 {}"},
+    {AuditAction::mapping_delete, "deleted the mapping {}", "删除了名称映射 {}"},
+    {AuditAction::environment_create, "created the environment {}", "创建了环境 {}"},
+    {AuditAction::environment_update, "changed the environment {}", "修改了环境 {}"},
+    {AuditAction::environment_delete, "deleted the environment {}", "删除了环境 {}"},
+    {AuditAction::environment_keys_update, "changed the environment-specific keys of {}", "修改了 {} 的环境专属键"},
+    {AuditAction::application_create, "created the application \"{}\"", "创建了应用“{}”"},
+    {AuditAction::application_update, "changed the application \"{}\"", "修改了应用“{}”"},
+    {AuditAction::application_delete, "deleted the application \"{}\"", "删除了应用“{}”"},
+    {AuditAction::cluster_create, "created the cluster {}", "创建了集群 {}"},
+    {AuditAction::cluster_update, "changed the cluster {}", "修改了集群 {}"},
+    {AuditAction::cluster_delete, "deleted the cluster {}", "删除了集群 {}"},
+    {AuditAction::cluster_restore, "restored a backup: {}", "恢复了备份：{}"},
+    {AuditAction::user_create, "created the user {}", "创建了用户 {}"},
+    {AuditAction::user_update, "changed the user {}", "修改了用户 {}"},
+    {AuditAction::user_delete, "deleted the user {}", "删除了用户 {}"},
+    {AuditAction::user_password, "changed the password of {}", "修改了 {} 的密码"},
+    {AuditAction::user_reset_password, "reset the password of {}", "重置了 {} 的密码"},
+    {AuditAction::grant_add, "granted a role to {}", "授予了 {} 一个角色"},
+    {AuditAction::grant_revoke, "revoked a role from {}", "收回了 {} 的一个角色"},
+    {AuditAction::team_create, "created the team {}", "创建了团队 {}"},
+    {AuditAction::team_update, "changed the team {}", "修改了团队 {}"},
+    {AuditAction::team_delete, "deleted the team {}", "删除了团队 {}"},
+    {AuditAction::team_add_member, "added a member to the team {}", "为团队 {} 添加了成员"},
+    {AuditAction::team_remove_member, "removed a member from the team {}", "移除了团队 {} 的成员"},
+    {AuditAction::team_grant, "granted a role to the team {}", "授予了团队 {} 一个角色"},
+    {AuditAction::team_revoke, "revoked a role from the team {}", "收回了团队 {} 的一个角色"},
+    {AuditAction::team_rules, "changed the rules of the team {}", "修改了团队 {} 的规则"},
+    {AuditAction::key_create, "created the access key {}", "创建了访问密钥 {}"},
+    {AuditAction::key_revoke, "revoked the access key {}", "吊销了访问密钥 {}"},
+    {AuditAction::key_expiring, "warns that the access key {} expires soon", "提醒：访问密钥 {} 即将过期"},
+    {AuditAction::subscription_create, "created the subscription {}", "创建了订阅 {}"},
+    {AuditAction::subscription_update, "changed the subscription {}", "修改了订阅 {}"},
+    {AuditAction::subscription_delete, "deleted the subscription {}", "删除了订阅 {}"},
+    {AuditAction::subscription_retry, "retried messages of the subscription {}", "重发了订阅 {} 的消息"},
+    {AuditAction::subscription_test, "tested the subscription {}", "测试了订阅 {}"},
+});
+constexpr ActionTemplate kGrayPaused{AuditAction::gray_change, "paused the gray release of {}", "暂停了 {} 的灰度发布"};
+constexpr ActionTemplate kGrayResumed{AuditAction::gray_change, "resumed the gray release of {}", "恢复了 {} 的灰度发布"};
+constexpr ActionTemplate kRulesWeakened{AuditAction::environment_update, "weakened the rules of the environment {}",
+                                 "放宽了环境 {} 的规则"};
+
+constexpr ActionTemplate kRulesLeft{AuditAction::application_update,
+                             "moved the application {} out of its team, whose rules no longer apply",
+                             "将应用 {} 移出了原团队，其规则不再适用"};
+
+// After a restore, the targets are applications.
+bool targets_configs(const AuditRecord& record) {
+  return (record.action.starts_with("config.") && record.action != AuditAction::config_restore) ||
+         record.action.starts_with("gray.") || record.action.starts_with("draft.");
+}
+
+// "a.yaml, b.yaml, …", each without its first `skipped` bytes.
+std::string format_targets(const ChangeEvent& change, std::size_t skipped) {
+  std::string names = to_single_line(change.record.target.substr(skipped));
+  for (const std::string& item : change.other_targets)
+    names += ", " + to_single_line(item.substr(skipped));
+  return change.record_count > change.other_targets.size() + 1 ? names + ", …" : names;
+}
+
+// "3 configs in prod/shop/default: a.yaml, b.yaml, c.yaml"
+std::string format_config_list(const ChangeEvent& change, Language language) {
+  const std::string common = change.record.target.substr(0, change.common_prefix_length);
+  const std::size_t slash = common.rfind('/');
+  const bool chinese = language == Language::chinese;
+  if (slash == std::string::npos) {
+    return chinese ? fmt::format("{} 个配置：{}", change.record_count, format_targets(change, 0))
+                   : fmt::format("{} configs: {}", change.record_count, format_targets(change, 0));
+  }
+  const std::string scope = to_single_line(common.substr(0, slash)), names = format_targets(change, slash + 1);
+  return chinese ? fmt::format("{} 中的 {} 个配置：{}", scope, change.record_count, names)
+                 : fmt::format("{} configs in {}: {}", change.record_count, scope, names);
+}
+
+std::string format_release_suffix(const ChangeEvent& change, Language language) {
+  const bool chinese = language == Language::chinese;
+  if (change.release_number == 0 || change.record.action == AuditAction::config_delete) return {};
+  if (change.rolled_back_from) {
+    return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.release_number)
+                   : fmt::format(" to release {}, as release {}", *change.rolled_back_from, change.release_number);
+  }
+  return chinese ? fmt::format("，版本 {}", change.release_number) : fmt::format(", release {}", change.release_number);
+}
+
+// Some actions have several wordings. Null if it has none.
+const ActionTemplate* find_template(const AuditRecord& record) {
+  if (weakens_rules(record) && record.action == kRulesWeakened.action) return &kRulesWeakened;
+  if (weakens_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
+  // New content, as in an emergency, also pauses the steps.
+  if (record.action == AuditAction::gray_change && !parse_emergency_info(record).is_emergency) {
+    const bool is_held = filter_public_details(record.action, record.after).contains("held");
+    const bool was_held = filter_public_details(record.action, record.before).contains("held");
+    if (is_held != was_held) return is_held ? &kGrayPaused : &kGrayResumed;
+  }
+  const auto* const found =
+      std::ranges::find_if(kActionTemplates, [&](const ActionTemplate& item) { return record.action == item.action; });
+  return found == kActionTemplates.end() ? nullptr : found;
+}
+
+// "published prod/shop/default/a.yaml, version 7"
+std::string describe_action(const ChangeEvent& change, Language language) {
+  const AuditRecord& record = change.record;
+  const std::string subject =
+      change.record_count > 1 && targets_configs(record) ? format_config_list(change, language) : format_targets(change, 0);
+  const ActionTemplate* const action_template = find_template(record);
+  const std::string text =
+      action_template == nullptr
+          ? fmt::format("{} {}", to_single_line(record.action), subject)
+          : fmt::format(fmt::runtime(language == Language::chinese ? action_template->chinese : action_template->english), subject);
+  return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
+}
+
+// Which change of a commit gives the sentence: the one that has caused the others. 0 is the highest.
+int headline_rank(const ChangeEvent& change) {
+  const std::string& action = change.record.action;
+  if (action == AuditAction::change_request_unschedule) return 3;
+  if (action.starts_with("change_request.") || action == AuditAction::cluster_restore) return 0;
+  if (action.starts_with("config.") || creates_release(change.record)) return 1;
+  if (action == AuditAction::application_create || action == AuditAction::cluster_create) return 4;
+  return 2;
+}
+
+// Removes the member, and returns its text; "" if there is none.
+std::string take_text(boost::json::object& details, std::string_view member) {
+  const boost::json::value* const found = details.if_contains(member);
+  std::string text = found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
+  details.stable_erase(member);
+  return text;
+}
+
+// The leader's reasons name instances. Anybody can choose such a name, and chats and mail programs make links of URLs.
+std::string defang_links(std::string text) {
+  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at))
+    text.replace(at, 1, "：");
+  return text;
+}
+
+// The texts of people and guards, the most important one first.
+std::vector<std::string> take_remarks(const ChangeEvent& change, boost::json::object& details) {
+  std::vector<std::string> remarks;
+  const auto add = [&](const std::string& text) {
+    std::string line = to_single_line(text, kMaxComment);
+    if (change.record.actor == "system") line = defang_links(std::move(line));
+    if (!line.empty() && std::ranges::find(remarks, line) == remarks.end()) remarks.push_back(std::move(line));
+  };
+  add(change.comment);
+  for (const std::string_view member : {"held_because", "text", "why", "reason", "comment"})
+    add(take_text(details, member));
+  add(change.emergency.reason);
+  return remarks;
+}
+
+// `commit`: the changes of one commit.
+MessageEntry build_entry(std::span<const ChangeEvent> commit, Language language, std::string_view console_url) {
+  const bool chinese = language == Language::chinese;
+  const ChangeEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
+  boost::json::object details = filter_public_details(main.record.action, main.record.after);
+  MessageEntry entry{.headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
+              .url = build_console_link(main.record, console_url)};
+  if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
+  if (const std::string title = take_text(details, "title"); !title.empty() && main.record_count == 1)
+    entry.headline += (chinese ? "：" : ": ") + to_single_line(title);
+  entry.details = take_remarks(main, details);
+  if (!entry.details.empty()) {
+    entry.comment = std::move(entry.details.front());
+    entry.details.erase(entry.details.begin());
+  }
+  std::ranges::move(format_detail_lines(main, language), std::back_inserter(entry.details));
+  for (const ChangeEvent& other : commit) {
+    if (&other == &main) continue;
+    entry.details.push_back(describe_action(other, language));
+    std::ranges::move(format_key_lines(other.keys, language), std::back_inserter(entry.details));
+  }
+  return entry;
+}
+
+}  // namespace
+
+std::string build_console_link(const AuditRecord& record, std::string_view console_url) {
+  if (console_url.empty()) return {};
+  while (console_url.ends_with('/'))
+    console_url.remove_suffix(1);
+  const std::string_view group = find_event_group(record.action);
+  const AddressParts parts = split_address(record.target);
+  if (record.action == AuditAction::release_fail) {  // the start page has the change, and offers its rollback
+    return fmt::format("{}/console/?environment={}&application={}", console_url, percent_encode(parts.environment),
+                       percent_encode(parts.application));
+  }
+  const bool is_config = !parts.name.empty() && !parts.cluster.empty() && group != "schema";
+  if (is_config) {
+    const bool is_running = group == "gray-release" && record.action != AuditAction::gray_promote &&
+                            record.action != AuditAction::gray_abandon;
+    return fmt::format("{}/console/apps/{}/{}/{}/{}{}", console_url, percent_encode(parts.application),
+                       percent_encode(parts.environment), percent_encode(parts.cluster),
+                       percent_encode(parts.name, true), is_running ? "?tab=gray" : "");
+  }
+  if (group == "change-request")
+    return fmt::format("{}/console/changes/{}", console_url,
+                       percent_encode(record.target.substr(record.target.find('/') + 1)));
+  if (record.action.starts_with("application."))
+    return fmt::format("{}/console/apps/{}", console_url, percent_encode(record.target));
+  return fmt::format("{}/console/audit?target={}", console_url, percent_encode(record.target));
+}
+
+MessageText build_message_text(std::span<const ChangeEvent> changes, Language language, std::string_view console_url) {
+  const bool chinese = language == Language::chinese;
+  MessageText text{.title = {}, .entries = {}, .link_label = chinese ? "在控制台中查看" : "Open in the console"};
+  while (!changes.empty()) {
+    const Revision revision = changes.front().record.revision;
+    const auto end =
+        std::ranges::find_if(changes, [&](const ChangeEvent& item) { return item.record.revision != revision; });
+    const auto count = static_cast<std::size_t>(end - changes.begin());
+    text.entries.push_back(build_entry(changes.first(count), language, console_url));
+    changes = changes.subspan(count);
+  }
+  const std::string subject = text.entries.size() == 1 ? text.entries.front().headline
+                           : chinese                ? fmt::format("{} 次变更", text.entries.size())
+                                                    : fmt::format("{} changes", text.entries.size());
+  text.title = escape_unprintable("[config-center] " + subject, kMaxTitle);
+  return text;
+}
+
+}  // namespace cc::notifications

@@ -1,0 +1,172 @@
+#include "server/notifications/outbound_client.h"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/clock.h"
+#include "base/text/text.h"
+#include "server/identity/ip_address.h"
+#include "server/notifications/errors.h"
+
+namespace cc::notifications {
+namespace {
+
+constexpr std::size_t kRetainedBodyBytes = 4u << 10, kMaxResponseBytes = 1u << 20;
+constexpr std::chrono::hours kMaxRetryAfter{1};
+// If the response still arrives, the next leader does not send the message again.
+constexpr std::chrono::milliseconds kShutdownGracePeriod{500};
+
+// Like NO_PROXY of curl and others: a host, or a domain with all its subdomains.
+bool is_listed(std::string_view host, std::string_view list) {
+  return std::ranges::any_of(split(list, ','), [&](std::string_view entry) {
+    entry = trim(entry);
+    if (entry == "*") return true;
+    if (entry.starts_with('.')) entry.remove_prefix(1);
+    if (entry.empty() || host.size() < entry.size()) return false;
+    const std::string_view end = host.substr(host.size() - entry.size());
+    return equals_ignore_case(end, entry) && (end.size() == host.size() || host[host.size() - end.size() - 1] == '.');
+  });
+}
+
+Result<curl::Url> parse_permitted_url(const OutboundOptions& options, const std::string& text) {
+  TRY(curl::Url url, curl::parse_url(text));
+  if (identity::is_ip_address(url.host)) TRYV(check_address(options.address_policy, url.host));
+  return url;
+}
+
+curl::Options direct_curl_options(const OutboundOptions& options, const std::stop_token& stop) {
+  return {.ca_file = options.ca_file,
+          .trust = curl::TrustPolicy::file_and_system,
+          .proxy = "",
+          .timeout = options.timeout,
+          .max_body_bytes = kMaxResponseBytes,
+          .normalize_path = true,
+          .stop = stop,
+          .stop_grace_period = kShutdownGracePeriod};
+}
+
+// A request or a mail, after its end.
+struct SendResult {
+  curl::TransferResult transfer{};
+  std::string address{};           // the last that was connected to
+  std::optional<Error> policy_error{};  // an address that is not permitted
+};
+
+// Connects only to permitted addresses that are not in `skipped`.
+SendResult send_checked(curl::Client& client, const curl::Request& request, curl::Options curl_options, AddressPolicy policy,
+                  const std::vector<std::string>& skipped = {}) {
+  SendResult sent;
+  curl_options.can_connect = [&](const std::string& address) {
+    if (std::ranges::find(skipped, address) != skipped.end()) return false;
+    if (auto permitted = check_address(policy, address); !permitted) {
+      sent.policy_error = std::move(permitted).error();
+      return false;
+    }
+    sent.address = address;
+    return true;
+  };
+  sent.transfer = client.transfer(request, curl_options);
+  return sent;
+}
+
+Result<SendResult> send_request(curl::Client& client, const OutboundOptions& options, const curl::Request& request,
+                          const std::stop_token& stop) {
+  TRY(const curl::Url url, parse_permitted_url(options, request.url));
+  curl::Options curl_options = direct_curl_options(options, stop);
+  if (options.proxy.empty() || is_listed(url.host, options.no_proxy))
+    return send_checked(client, request, curl_options, options.address_policy);
+  curl_options.proxy = options.proxy;
+  return SendResult{.transfer = client.transfer(request, curl_options)};
+}
+
+Result<OutboundResponse> to_response(const SendResult& sent, const OutboundOptions& options, const std::stop_token& stop,
+                                 std::size_t max_body_bytes = kRetainedBodyBytes) {
+  const auto& [response, failure, cause, recipients] = sent.transfer;
+  if (failure == curl::TransferFailure::none || failure == curl::TransferFailure::too_large) {
+    const std::chrono::seconds wait = response.retry_after();
+    return OutboundResponse{.status = response.status,
+                          .body = response.body.substr(0, max_body_bytes),
+                          .retry_after = wait <= kMaxRetryAfter ? wait : std::chrono::seconds(0)};
+  }
+  if (stop.stop_requested()) return fail(errors::DeliveryStopped{});
+  if (sent.policy_error && sent.address.empty()) return fail(Code::permission_denied, *sent.policy_error);
+  if (failure == curl::TransferFailure::timeout) return fail(errors::ReceiverTimeout{.time = format_duration(options.timeout)});
+  if (failure == curl::TransferFailure::unreadable_ca_file) return fail(errors::ReceiverCaFileUnreadable{});
+  return fail(errors::ReceiverUnreachable{.cause = cause});
+}
+
+// The addresses come first, because the end of a long answer is cut off.
+std::string format_rejected_recipients(const std::vector<curl::RejectedRecipient>& rejected, std::size_t recipients) {
+  std::string addresses;
+  for (const curl::RejectedRecipient& entry : rejected)
+    addresses += (addresses.empty() ? "" : ", ") + entry.address;
+  return fmt::format("{} of {} recipients refused: {} ({})", rejected.size(), recipients, addresses,
+                     rejected.front().reply);
+}
+
+curl::Request to_curl_request(const PostRequest& post) {
+  return {.method = "POST", .url = post.url, .headers = post.headers, .body = post.body};
+}
+
+}  // namespace
+
+Result<> validate_url(const OutboundOptions& options, const std::string& url) {
+  TRYV(parse_permitted_url(options, url));
+  return {};
+}
+
+std::string url_origin(const std::string& url) {
+  const auto parsed = curl::parse_url(url);
+  return parsed ? parsed->origin : std::string();
+}
+
+Result<OutboundResponse> OutboundClient::post(const PostRequest& request, const std::stop_token& stop) {
+  TRY(const SendResult sent, send_request(client_, options_, to_curl_request(request), stop));
+  return to_response(sent, options_, stop);
+}
+
+Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::stop_token& stop, const std::string& bearer_token) {
+  curl::Request request{.url = url};
+  if (!bearer_token.empty()) request.headers.emplace_back("Authorization", "Bearer " + bearer_token);
+  TRY(const SendResult sent, send_request(client_, options_, request, stop));
+  if (sent.transfer.failure == curl::TransferFailure::too_large)
+    return fail(errors::ReceiverAnswerTooLarge{.size = format_size(kMaxResponseBytes)});
+  return to_response(sent, options_, stop, kMaxResponseBytes);
+}
+
+Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request, const std::stop_token& stop) {
+  constexpr std::size_t kMaxAddresses = 1000;
+  TRYV(validate_url(options_, request.url));
+  curl::Options curl_options = direct_curl_options(options_, stop);
+  curl_options.fresh_connection = true;
+  curl_options.ip_version = curl::IpVersion::v4;  // an instance with an IPv4 and an IPv6 address gets the request once
+  std::vector<std::string> visited;
+  const auto send_to_next = [&] {
+    return send_checked(client_, to_curl_request(request), curl_options, options_.address_policy, visited);
+  };
+  SendResult sent = send_to_next();
+  if (sent.transfer.failure == curl::TransferFailure::unknown_host) {
+    curl_options.ip_version = curl::IpVersion::v6;
+    sent = send_to_next();
+  }
+  Result<OutboundResponse> first = to_response(sent, options_, stop);
+  while (!sent.address.empty() && visited.size() + 1 < kMaxAddresses) {
+    visited.push_back(sent.address);
+    sent = send_to_next();
+    if (!sent.address.empty() && first && first->is_success()) first = to_response(sent, options_, stop);
+  }
+  return first;
+}
+
+Result<OutboundResponse> OutboundClient::send_mail(const MailServer& server, const Mail& mail, const std::stop_token& stop) {
+  SendResult sent{.transfer = client_.send_mail(server, mail, direct_curl_options(options_, stop))};
+  curl::TransferResult& transfer = sent.transfer;
+  if (!transfer.rejected_recipients.empty()) transfer.response.body = format_rejected_recipients(transfer.rejected_recipients, mail.to.size());
+  if (transfer.rejected_recipients.size() == mail.to.size()) transfer.cause = transfer.response.body;
+  return to_response(sent, options_, stop);
+}
+
+}  // namespace cc::notifications

@@ -1,0 +1,43 @@
+#include "server/notifications/run_limiter.h"
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+namespace cc::notifications {
+namespace {
+
+// Starts as many of these runs as the limit allows, and returns their number.
+std::size_t fill_with_runs(RunLimiter& limit, const RunLimiter::Run& run) {
+  std::size_t started = 0;
+  for (; limit.can_start(run); ++started)
+    limit.add(run);
+  return started;
+}
+
+TEST(RunLimits, AllowAThousandFirstAttemptsToOneServer) {
+  RunLimiter limit(max_concurrent_runs(524'288));
+  EXPECT_GT(fill_with_runs(limit, {.server = "chat", .application = "", .failing = false}), 1000u);
+  EXPECT_TRUE(limit.can_start({.server = "other", .application = "shop", .failing = false}));
+}
+
+TEST(RunLimits, LeaveRoomBesideFailingReceiversOfTheSameServer) {
+  RunLimiter limit(64);
+  EXPECT_EQ(fill_with_runs(limit, {.server = "chat", .application = "shop", .failing = true}), 32u);
+  EXPECT_TRUE(limit.can_start({.server = "chat", .application = "shop", .failing = false}));
+}
+
+TEST(RunLimits, LeaveRoomBesideAnApplicationWithManyServers) {
+  std::vector<std::string> servers;
+  for (int i = 0; i < 100; ++i)
+    servers.push_back(std::to_string(i));
+  RunLimiter limit(64);
+  for (const std::string& server : servers)
+    fill_with_runs(limit, {.server = server, .application = "shop", .failing = false});
+  EXPECT_TRUE(limit.can_start({.server = "chat", .application = "mail", .failing = false}));
+}
+
+}  // namespace
+}  // namespace cc::notifications

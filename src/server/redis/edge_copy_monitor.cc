@@ -1,0 +1,107 @@
+#include "server/redis/edge_copy_monitor.h"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/async/interruptible_sleep.h"
+#include "server/redis/logger.h"
+
+namespace cc::redis {
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+constexpr milliseconds kMonitorInterval = 2s;
+constexpr milliseconds kMonitorReadTimeout = 10s;
+
+}  // namespace
+
+EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status, const Clock& clock)
+    : options_(std::move(options)),
+      keys_(std::move(keys)),
+      status_(status),
+      clock_(clock),
+      feed_(state_file),
+      address_(options_.sentinels.empty() ? to_string(options_.address) : options_.sentinel_primary),
+      missing_since_(clock.wall_time()),
+      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+
+EdgeCopyMonitor::~EdgeCopyMonitor() = default;
+
+void EdgeCopyMonitor::run(const std::stop_token& stop) {
+  ::pthread_setname_np(::pthread_self(), "cc-edge-watch");
+  for (; !stop.stop_requested(); interruptible_sleep(kMonitorInterval, stop)) {
+    const auto polled = poll(stop);
+    const std::string error = polled ? "" : polled.error().message;
+    if (stop.stop_requested()) return;
+    report_endpoints(error);
+    if (!polled) primary_.reset();
+    if (status_.set_read_error(error) && !polled)
+      kLog.debug("cannot check the edge copy", {{"reason", polled.error()}});
+  }
+}
+
+Result<> EdgeCopyMonitor::poll(const std::stop_token& stop) {
+  const std::uint64_t writes = status_.write_count();
+  const Deadline deadline(clock_, clock_.now() + kMonitorReadTimeout, stop);
+  // Reads the state first: commits during the check do not make the copy look outdated.
+  TRY(const EdgeCopyPosition state, read_state_position(feed_, deadline));
+  const auto found = fetch_position(stop);
+  if (!found) primary_.reset();
+  if (found && state.cluster_id.empty()) return {};
+  const bool foreign = found && *found && (*found)->cluster_id != state.cluster_id;
+  if (found && *found && !foreign) {
+    last_position_ = **found;
+    missing_since_ = clock_.wall_time();
+  } else if (found) {
+    last_position_ = {};
+  }
+  TRY(const milliseconds lag, compute_lag(state, deadline));
+  status_.record_poll(writes, last_position_.revision, state.revision - std::min(state.revision, last_position_.revision), lag);
+  const bool stalled =
+      stall_.is_stalled(to_feed_position(last_position_), last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());
+  if (!found) return fail(found.error());
+  if (foreign) return check_cluster_id(**found, state.cluster_id, keys_);
+  // Changes nothing, because the key does not exist. Redis refuses it like any write: without enough replicas, memory
+  // or disk space, or without the permission.
+  TRYV(primary_->redis.execute({"SET", keys_.probe_key(), "", "XX"}));
+  if (stalled && !status_.get().is_writer) return fail(Code::unavailable, std::string(state::kProjectionStalledMessage));
+  return {};
+}
+
+Result<OptionalPosition> EdgeCopyMonitor::fetch_position(const std::stop_token& stop) {
+  const RequestTimeout timeout{.clock = clock_, .stop = stop};
+  if (primary_ && !verify_primary(primary_->redis, options_, timeout)) primary_.reset();
+  if (!primary_) {
+    TRY(primary_, connect_to_primary(options_, timeout));
+    address_ = to_string(primary_->redis.address());
+  }
+  return read_position(primary_->redis, keys_);
+}
+
+// The age of the oldest release that the copy lacks.
+Result<milliseconds> EdgeCopyMonitor::compute_lag(const EdgeCopyPosition& state, const Deadline& deadline) {
+  if (last_position_.cluster_id.empty()) return std::max(clock_.wall_time() - missing_since_, 0ms);
+  if (last_position_.release_id >= state.release_id) return 0ms;
+  TRY(const auto batch, feed_.read(to_feed_position(last_position_), {.max_releases = 1}, deadline));
+  if (batch.releases.empty()) return 0ms;
+  return std::max(clock_.wall_time() - batch.releases.front().committed_at, 0ms);
+}
+
+void EdgeCopyMonitor::report_endpoints(const std::string& error) {
+  std::vector<ProjectionStatus::Endpoint> endpoints;
+  endpoints.push_back({.address = address_,
+                       .role = primary_ ? "primary" : "",
+                       .revision = primary_ ? last_position_.revision : 0,
+                       .error = primary_ ? "" : error});
+  if (primary_) {
+    for (const std::string& replica : primary_->replicas)
+      endpoints.push_back({.address = replica, .role = "replica"});
+  }
+  status_.update([&](ProjectionStatus& status) { status.endpoints = std::move(endpoints); });
+}
+
+}  // namespace cc::redis

@@ -1,0 +1,161 @@
+#include "server/service/access/session_cache.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "server/service/access/key_usage.h"
+
+namespace cc::service {
+namespace {
+
+bool has_same_permissions(const Result<identity::CallerPtr>& before, const Result<identity::CallerPtr>& after) {
+  if (!before || !after) return before.has_value() == after.has_value();
+  // Equal maps are the same object, since make_user_directory() shares them.
+  return (*before)->grants == (*after)->grants && (*before)->application_teams == (*after)->application_teams &&
+         (*before)->public_applications == (*after)->public_applications;
+}
+
+}  // namespace
+
+const Result<identity::CallerPtr>& Session::caller(const identity::UserDirectoryPtr& directory, Timestamp now) {
+  const bool expired = caller_ && *caller_ && (*caller_)->expires_at != Timestamp{} && now >= (*caller_)->expires_at;
+  if (directory_ != directory || expired) {
+    caller_ = find_caller(*directory, now);
+    directory_ = directory;
+  }
+  if (now >= next_record_at_) record_key_use(now);
+  return caller_;
+}
+
+void Session::record_key_use(Timestamp now) {
+  if (!caller_) return;
+  const identity::Caller& user = **caller_;
+  if (key_usage_ == nullptr || user.kind != identity::Caller::Kind::access_key) {
+    next_record_at_ = Timestamp::max();
+    return;
+  }
+  next_record_at_ = now + KeyUsageTracker::kRecordInterval;
+  key_usage_->record_use(parse_key_actor(user.name).id, now);
+  for (const std::string& name : user.access_key_names)
+    key_usage_->record_use(parse_key_actor(name).id, now);
+}
+
+Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Timestamp now) {
+  if (!credential_) {
+    TRY(credential_, directory.parse_credential(authorization_, client_ip_, now));
+  }
+  return directory.resolve_caller(*credential_, client_ip_, now, recently_revoked_);
+}
+
+identity::Owner Session::owner() const {
+  return caller_ && *caller_ ? (*caller_)->owner(client_ip_) : identity::Owner::from_ip(client_ip_);
+}
+
+// A workload whose key is replaced counts for the old key until its session ends.
+void Session::set_rate_limiters(RateLimiterRegistry& limiters) {
+  ip_limiter_ = limiters.ip_limiter(client_ip_);
+  if (caller_ && *caller_ && (*caller_)->kind != identity::Caller::Kind::anonymous)
+    user_limiter_ = limiters.user_limiter(owner().id());
+}
+
+void Session::wake() const {
+  for (const auto* wake : waiters_)
+    (*wake)();
+}
+
+SteadyTime::duration clamp_to_expiry(const identity::Caller& caller, Timestamp now, SteadyTime::duration timeout) {
+  if (caller.expires_at == Timestamp{}) return timeout;
+  // In milliseconds: nanoseconds would overflow for keys that are valid for long.
+  const auto remaining = caller.expires_at - now;
+  return remaining < std::chrono::floor<std::chrono::milliseconds>(timeout) ? SteadyTime::duration(remaining) : timeout;
+}
+
+std::size_t SessionCache::KeyHash::operator()(const Key& key) const noexcept {
+  const std::hash<std::string_view> hash;
+  return hash(key.authorization) * 31 + hash(key.client_ip);
+}
+
+Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+                                  std::string_view client_ip, Timestamp now) {
+  return open(directory, authorization, std::nullopt, client_ip, now);
+}
+
+Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, const AccessKey& key,
+                                  std::string_view client_ip, Timestamp now) {
+  return open(directory, key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, client_ip, now);
+}
+
+Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+                                  std::optional<identity::Credential> credential, std::string_view client_ip, Timestamp now) {
+  const bool is_signed = credential.has_value();
+  if (const auto it = sessions_.find(Key{authorization, client_ip, is_signed}); it != sessions_.end()) {
+    const auto& caller = it->second->caller(directory, now);
+    if (caller) return it->second;
+    Error error = caller.error();
+    it->second->wake();
+    sessions_.erase(it);
+    return fail(std::move(error));
+  }
+  auto session = std::make_shared<Session>(authorization, client_ip, recently_revoked_);
+  session->credential_ = std::move(credential);
+  session->key_usage_ = key_usage_;
+  if (const auto& caller = session->caller(directory, now); !caller) return fail(caller.error());
+  if (limiters_ != nullptr) session->set_rate_limiters(*limiters_);
+  if (sessions_.size() >= sweep_threshold_) evict_unused();
+  sessions_.emplace(Key{session->authorization_, session->client_ip_, is_signed}, session);
+  return session;
+}
+
+Result<> SessionCache::check_anonymous_rate_limit(std::string_view client_ip, SteadyTime now) const {
+  const RateLimiterPtr limiter = limiters_ != nullptr ? limiters_->ip_limiter(client_ip) : nullptr;
+  return limiter ? limiter->try_acquire(now) : Result<>();
+}
+
+void SessionCache::refresh(const identity::UserDirectoryPtr& directory, Timestamp now) {
+  recently_revoked_.clear();
+  evict_unused();
+  for (const auto& [key, session] : sessions_) {
+    if (session->directory_ && session->caller_ && directory->is_caller_unchanged(**session->caller_, *session->directory_)) {
+      session->directory_ = directory;
+      continue;
+    }
+    const auto before = session->caller_;
+    if (!has_same_permissions(before, session->caller(directory, now))) session->wake();
+  }
+}
+
+void SessionCache::revoke(const identity::RevokedTokens& tokens, Timestamp now) {
+  if (recently_revoked_.size() >= revoked_sweep_threshold_) {
+    // Expired tokens are refused anyway.
+    std::erase_if(recently_revoked_, [&](const auto& token) { return token.second <= now; });
+    revoked_sweep_threshold_ = std::max(max_entries_, 2 * recently_revoked_.size());
+  }
+  recently_revoked_.insert(tokens.begin(), tokens.end());
+  for (const auto& [key, session] : sessions_) {
+    const auto& caller = session->caller_;
+    if (!caller || !tokens.contains((*caller)->token_id)) continue;
+    session->directory_.reset();  // must be looked up again
+    session->wake();
+  }
+}
+
+void SessionCache::recheck_workloads() {
+  for (const auto& [key, session] : sessions_) {
+    if (!session->credential_->workload) continue;
+    session->directory_.reset();  // must be looked up again
+    session->wake();
+  }
+}
+
+void SessionCache::wake_all() const {
+  for (const auto& [key, session] : sessions_)
+    session->wake();
+}
+
+void SessionCache::evict_unused() {
+  std::erase_if(sessions_, [](const auto& item) { return item.second.use_count() == 1; });
+  // The remaining sessions are in use: the next cleanup is at twice their number.
+  sweep_threshold_ = std::max(max_entries_, 2 * sessions_.size());
+}
+
+}  // namespace cc::service

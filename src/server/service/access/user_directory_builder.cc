@@ -1,0 +1,76 @@
+#include "server/service/access/user_directory_builder.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace cc::service {
+
+identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, identity::AuthPolicy policy,
+                                               const identity::UserDirectoryPtr& previous) {
+  identity::ApplicationTeams teams;
+  identity::ContentRules rules;
+  for (Environment& environment : identity.environments) {
+    if (environment.steps) rules.rollout_teams[environment.name].emplace_back();
+    if (!environment.refuse_warnings.empty())
+      rules.refused_warnings.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
+  }
+  for (const Team& team : identity.teams) {
+    for (const TeamRules& added : team.rules) {
+      if (added.steps) rules.rollout_teams[added.environment].push_back(team.name);
+    }
+  }
+  std::shared_ptr<const ConfigTeams> config_teams;
+  identity::PublicApplications public_applications;
+  std::vector<std::string> applications;
+  applications.reserve(identity.applications.size());
+  for (Application& application : identity.applications) {
+    applications.push_back(application.name);
+    if (!application.anonymous_read.empty()) public_applications.emplace(application.name, std::move(application.anonymous_read));
+    if (application.name == policy.shared_application && !application.config_teams.empty())
+      config_teams = std::make_shared<const ConfigTeams>(std::move(application.config_teams));
+    if (!application.parsers.empty()) rules.parsers.emplace(application.name, std::move(application.parsers));
+    if (!application.team.empty()) teams.emplace(std::move(application.name), std::move(application.team));
+  }
+  if (policy.token_public_keys.empty()) policy.token_public_keys = std::move(identity.token_keys);
+  const bool same_application_teams = previous && *previous->application_teams() == teams;
+  identity::UserDirectory::Data content{
+      .users = std::move(identity.users),
+      .keys = std::move(identity.access_keys),
+      .revoked_tokens = to_revoked_tokens(identity.revoked_tokens),
+      .application_teams = same_application_teams
+                               ? previous->application_teams()
+                               : std::make_shared<const identity::ApplicationTeams>(std::move(teams)),
+      .rules = std::move(rules),
+      .teams = std::move(identity.teams),
+      .config_teams = std::move(config_teams),
+      .applications = std::move(applications)};
+  if (!public_applications.empty()) {
+    const auto old = previous ? previous->anonymous_caller().public_applications : nullptr;
+    content.public_applications =
+        old && *old == public_applications ? old : std::make_shared<const identity::PublicApplications>(std::move(public_applications));
+  }
+  return std::make_shared<const identity::UserDirectory>(std::move(content), std::move(policy), previous.get());
+}
+
+identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::AuthPolicy& policy,
+                                                 const identity::UserDirectoryPtr& previous) {
+  if (update.is_full) return make_user_directory(std::move(update.rows), policy, previous);
+  identity::UserDirectory::Update changed{.changed_user_names = std::move(update.user_names),
+                                          .changed_key_ids = std::move(update.key_ids),
+                                          .users = std::move(update.rows.users),
+                                          .keys = std::move(update.rows.access_keys),
+                                          .new_applications = std::move(update.new_applications)};
+  if (update.has_revoked_tokens) changed.revoked_tokens = to_revoked_tokens(update.rows.revoked_tokens);
+  return std::make_shared<const identity::UserDirectory>(previous->with_update(std::move(changed)));
+}
+
+identity::RevokedTokens to_revoked_tokens(const std::vector<state::RevokedToken>& tokens) {
+  identity::RevokedTokens revoked;
+  revoked.reserve(tokens.size());
+  for (const state::RevokedToken& token : tokens)
+    revoked.emplace(token.id, token.expires_at);
+  return revoked;
+}
+
+}  // namespace cc::service

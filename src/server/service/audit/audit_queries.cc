@@ -1,0 +1,122 @@
+#include "server/service/audit/audit_queries.h"
+
+#include <algorithm>
+
+#include <boost/json.hpp>
+
+#include "base/error_json.h"
+#include "model/change_request.h"
+#include "server/service/authorization.h"
+#include "server/service/cluster/errors.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+void strip_checksum_fields(std::string& object) {
+  if (!object.contains("\"md5\"")) return;
+  boost::system::error_code parse_error;
+  boost::json::value value = boost::json::parse(object, parse_error);
+  if (parse_error || !value.is_object()) return;
+  for (const char* member : {"size", "md5", "sha256"})
+    value.as_object().erase(member);
+  object = boost::json::serialize(value);
+}
+
+// Size and checksum reveal short secrets, and the log has them from before a config was secret. For drafts they are
+// always removed, since a draft may be published as a secret. Nor can an auditor confirm a guessed content.
+void hide_checksums(const ServiceContext& services, const identity::Caller& caller, AuditRecord& record) {
+  const view::PackedRelease* const published = services.view.find_packed(record.target);
+  // So old a record may be that of a forgotten config, which may have been secret.
+  const bool is_secret = (published != nullptr && published->secret()) ||
+                         (record.revision != 0 && record.revision <= services.purged_revision);
+  if (record.action.starts_with("draft.") || is_secret ||
+      !caller.has_permission(Permission::read, ConfigAddress::from_parts(split_address(record.target))))
+    remove_checksums(record);
+}
+
+// A comment on a config, and the error of a scheduled publish, can quote a content of the change request.
+void redact_draft_quotes(const identity::Caller& caller, AuditRecord& record) {
+  boost::json::object details = parse_object_or_empty(record.after);
+  std::size_t removed = 0;
+  if (const boost::json::value* const key = details.if_contains("key"); key != nullptr && key->is_string()) {
+    const ConfigAddress config = ConfigAddress::from_parts(split_address(std::string_view(key->get_string())));
+    if (!caller.has_permission(Permission::read_draft, config)) removed += details.erase("text");
+  }
+  if (record.action == AuditAction::change_request_fail) {
+    const std::string_view environment = split_address(record.target).environment;
+    const auto is_readable = [&](const std::string& application) {
+      return caller.has_permission(Permission::read_draft, environment, application);
+    };
+    if (!std::ranges::all_of(parse_event_applications(record.after), is_readable)) removed += details.erase("why");
+  }
+  if (removed != 0) record.after = boost::json::serialize(details);
+}
+
+// A comment belongs to the history of a config, and needs the same permission.
+Result<> add_comments(const state::Queries& queries, const RequestContext& ctx, std::vector<AuditRecord>& records) {
+  for (AuditRecord& record : records) {
+    if (!is_config_change(record)) continue;
+    const AddressParts scope = split_address(record.target);
+    if (!ctx.caller->has_permission(Permission::read, scope.environment, scope.application)) continue;
+    TRY(record.comment,
+        queries.get_revision_comment(record.revision, std::string(scope.environment), std::string(scope.application)));
+  }
+  return {};
+}
+
+// "key:ID" also finds the records of an access key with a name.
+std::string expand_actor(const ServiceContext& services, const std::string& actor) {
+  const KeyActor parsed = parse_key_actor(actor);
+  if (parsed.id.empty() || !parsed.name.empty()) return actor;
+  const AccessKey* const key = services.user_directory->access_keys().find(parsed.id);
+  return key == nullptr ? actor : format_key_actor(key->id, key->name);
+}
+
+}  // namespace
+
+void remove_checksums(AuditRecord& record) {
+  strip_checksum_fields(record.before);
+  strip_checksum_fields(record.after);
+}
+
+Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx, AuditFilter filter,
+                                                      PageRequest page) {
+  // Without a slash, the target may be an environment, an application or a user.
+  const std::string prefix = filter.target_prefix();
+  const AddressParts scope = filter.target.contains('/') ? split_address(prefix) : AddressParts{};
+  // A user with the permission to publish in an application can see its audit records, including refused attempts.
+  const bool publishes = !scope.application.empty() && ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(scope));
+  // Whoever administers or audits a team sees its records, but not those of a user or an environment of the same name.
+  const bool audits_team = !filter.target.empty() && !filter.target.contains('/') &&
+                           !ctx.caller->has_permission(Permission::read_audit) &&
+                           ctx.caller->has_permission_in_entire_scope(Permission::read_audit,
+                                                       {.environment = {}, .application = {}, .team = filter.target});
+  if (audits_team) filter.team_changes = true;
+  if (!publishes && !audits_team) {
+    auto allowed = authorize(services, ctx, Permission::read_audit, AuditAction::audit_read, filter.target,
+                             scope.environment, scope.application);
+    if (!allowed && scope.application.empty() && ctx.caller->has_permission_anywhere(Permission::publish)) {
+      co_return fail(std::move(allowed).error().with_advice(errors::AuditOfOwnApplications{}));
+    }
+    CO_TRYV(allowed);
+  }
+  filter.actor = expand_actor(services, filter.actor);
+  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query,
+                                            [&](const HistorySource& source) { return source.list_audit_records(filter, page); }));
+  const bool reads_only_application =
+      !scope.application.empty() && !ctx.caller->has_permission(Permission::read_audit, scope.environment);
+  for (AuditRecord& record : found.value.items) {
+    hide_checksums(services, *ctx.caller, record);
+    if (!record.action.starts_with("change_request.")) continue;
+    if (reads_only_application) restrict_to_application(record, std::string(scope.application));
+    redact_draft_quotes(*ctx.caller, record);
+  }
+  CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    return add_comments(queries, ctx, found.value.items);
+  }));
+  co_return found;
+}
+
+}  // namespace cc::service

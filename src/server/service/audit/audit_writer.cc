@@ -1,0 +1,382 @@
+#include "server/service/audit/audit_writer.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include <fmt/format.h>
+
+#include "base/log.h"
+#include "base/text/text.h"
+#include "model/workload_rule.h"
+#include "server/identity/ip_address.h"
+#include "server/service/await_log.h"
+#include "server/service/cluster/errors.h"
+#include "server/service/context.h"
+
+namespace cc::service {
+namespace {
+
+const Logger kLog{"service"};
+
+constexpr std::chrono::seconds kFlushTimeout{6};  // longer than the journal waits for the log
+constexpr std::chrono::seconds kDiskStallTimeout{10}, kLogLagThreshold{60};
+constexpr std::chrono::seconds kIdleCheck{1};  // for expired repeats, and for a disk that has failed
+constexpr std::chrono::minutes kRepeatWindow{10};
+constexpr std::chrono::milliseconds kBudgetRefill{200};
+constexpr std::chrono::minutes kRepeatsRefill{1};
+constexpr std::size_t kMaxRejectionsPerOwner = 100;  // with their own target, in one write
+constexpr std::size_t kMaxAuditTextBytes = 1024;
+static_assert(kMaxAuditTextBytes > Limits{}.max_address_bytes(), "a record must have space for a whole key");
+
+std::string sanitize_audit_text(std::string_view text) {
+  return escape_unprintable(text, kMaxAuditTextBytes);
+}
+
+bool is_anonymous_record(const AuditRecord& record) {
+  return record.actor == "anonymous";
+}
+
+// Refusals with the same text are counted in one record. All attempts with wrong credentials from one address have one
+// text, since an attacker can vary the target.
+std::string rejection_dedup_key(const AuditRecord& record) {
+  if (is_anonymous_record(record) && record.action == AuditAction::authenticate)
+    return fmt::format("{}\n{}\n{}", record.actor, identity::client_network(record.client_ip), record.action);
+  return fmt::format("{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, record.action, record.outcome, record.target);
+}
+
+// The same for successes.
+Hash128 success_dedup_key(const JournalRecord& prototype, std::string_view target, std::uint64_t release_number) {
+  const AuditRecord& record = prototype.record;
+  return hash128(fmt::format("{}\n{}\n{}\n{}\n{}\n{}", record.actor, record.client_ip, prototype.forwarded_by, record.action,
+                             release_number, target));
+}
+
+AuditRecord make_audit_record(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
+                            std::string_view target, const Error* rejection) {
+  std::string message = rejection != nullptr ? rejection->message : "";
+  if (rejection != nullptr && ctx.dry_run) message.insert(0, "dry run: ");
+  return {.time = services.clock.wall_time(),
+          .actor = std::string(actor),
+          .client_ip = ctx.client_ip,
+          .request_id = ctx.request_id,
+          .action = std::string(to_string(action)),
+          .target = std::string(target),
+          .outcome = std::string(rejection != nullptr ? to_string(rejection->code) : "done"),
+          .message = format_audit_message(message, ctx.caller ? ctx.caller->workload : "")};
+}
+
+}  // namespace
+
+SteadyTime::duration AuditWriter::TokenBuckets::retry_delay(const std::string& owner, SteadyTime now) const {
+  const auto found = full_at_.find(owner);
+  const SteadyTime full_at = found == full_at_.end() ? now : std::max(found->second, now);
+  return std::max(full_at - now - refill_ * (static_cast<SteadyTime::rep>(size_) - 1), SteadyTime::duration::zero());
+}
+
+void AuditWriter::TokenBuckets::consume(const std::string& owner, std::uint64_t tokens, SteadyTime now) {
+  SteadyTime& full_at = full_at_.try_emplace(owner, now).first->second;
+  full_at = std::max(full_at, now) + refill_ * static_cast<SteadyTime::rep>(tokens);
+}
+
+AuditWriter::AuditWriter(Path directory, consensus::Log& log, const Clock& clock, AuditLimits limits)
+    : clock_(clock),
+      limits_(limits),
+      journal_(std::move(directory), log, clock),
+      budgets_(limits.owner_budget, kBudgetRefill),
+      repeats_(limits.repeat_budget, kRepeatsRefill),
+      thread_([this] { run(); }) {}
+
+AuditWriter::~AuditWriter() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  changed_.notify_all();
+  thread_.join();
+}
+
+void AuditWriter::record(AuditRecord record, std::string owner, std::string forwarded_by) {
+  record.target = sanitize_audit_text(record.target);
+  record.message = sanitize_audit_text(record.message);
+  if (owner.empty()) owner = record.actor;
+  JournalRecord entry{.record = std::move(record), .owner = std::move(owner), .forwarded_by = std::move(forwarded_by)};
+  const std::lock_guard lock(mutex_);
+  if (successes_.empty() && rejections_.records.empty()) changed_.notify_all();
+  if (entry.record.action == AuditAction::login) ++counts_.logins[entry.record.outcome];
+  if (entry.record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
+  if (entry.record.outcome != "done") return add_rejection(std::move(entry));
+  // It has happened, and cannot be refused. Without its address, it is a repeat.
+  if (!check_budget_locked(entry.owner)) entry.record.client_ip.clear();
+  add_success(success_dedup_key(entry, entry.record.target, 0), entry.owner, [&] { return entry; }, successes_);
+}
+
+void AuditWriter::record_durably(const JournalRecord& prototype, const std::vector<Reveal>& reveals, Callback on_done) {
+  if (journal_.backlog().records >= limits_.max_backlog) return on_done(fail(errors::AuditBacklogFull{}));
+  std::vector<Hash128> dedup_keys;
+  dedup_keys.reserve(reveals.size());
+  for (const Reveal& reveal : reveals)
+    dedup_keys.push_back(success_dedup_key(prototype, reveal.target, reveal.release_number));
+
+  std::unique_lock lock(mutex_);
+  Result<> admitted;
+  if (is_disk_stalled()) {
+    admitted = fail(errors::AuditDiskFails{});
+  } else if (!std::ranges::all_of(dedup_keys, [&](const Hash128& key) { return recent_.contains(key); })) {
+    admitted = check_budget_locked(prototype.owner);
+  }
+  if (admitted) {
+    for (std::size_t i = 0; i < reveals.size(); ++i) {
+      const auto make_record = [&] {
+        JournalRecord entry = prototype;
+        entry.record.target = sanitize_audit_text(reveals[i].target);
+        entry.release_number = reveals[i].release_number;
+        return entry;
+      };
+      add_success(dedup_keys[i], prototype.owner, make_record, reveals_);
+    }
+    // A repeat that is only counted waits, too: the record of the first one may not be written yet.
+    if (!reveals_.empty() || writing_since_) {
+      waiting_.push_back(std::move(on_done));
+      changed_.notify_all();
+      return;
+    }
+  }
+  lock.unlock();
+  on_done(std::move(admitted));
+}
+
+void AuditWriter::add_success(const Hash128& dedup_key, const std::string& owner,
+                              const std::function<JournalRecord()>& make_record, std::vector<JournalRecord>& out) {
+  const SteadyTime now = clock_.now();
+  const auto [it, is_new] = recent_.try_emplace(dedup_key);
+  if (is_new) {
+    expiry_.emplace_back(now + kRepeatWindow, dedup_key);
+  } else if (repeats_.retry_delay(owner, now) == SteadyTime::duration::zero()) {
+    repeats_.consume(owner, 1, now);
+  } else {
+    if (it->second) {
+      ++it->second->record.count;
+    } else {
+      it->second = std::make_unique<JournalRecord>(make_record());
+    }
+    return;
+  }
+  budgets_.consume(owner, 1, now);
+  out.push_back(make_record());
+}
+
+// Moves the records that count repeats to `successes_`: all, or those whose time has ended.
+void AuditWriter::flush_repeats(bool force) {
+  const SteadyTime now = clock_.now();
+  const auto take = [&](std::unique_ptr<JournalRecord>& repeats) {
+    budgets_.consume(repeats->owner, 1, now);
+    successes_.push_back(std::move(*repeats));
+    repeats.reset();
+  };
+  while (!expiry_.empty() && expiry_.front().first <= now) {
+    const auto it = recent_.find(expiry_.front().second);
+    expiry_.pop_front();
+    // Repeats are admitted without a budget. With an empty one that must end, or they would cause records for ever.
+    const bool should_extend = it->second && check_budget_locked(it->second->owner).has_value();
+    if (it->second) take(it->second);
+    if (should_extend) {
+      expiry_.emplace_back(now + kRepeatWindow, it->first);
+    } else {
+      recent_.erase(it);
+    }
+  }
+  if (!force) return;
+  for (auto& [dedup_key, repeats] : recent_) {
+    if (repeats) take(repeats);
+  }
+}
+
+void AuditWriter::add_rejection(JournalRecord rejection) {
+  AuditRecord& record = rejection.record;
+  const bool is_anonymous = is_anonymous_record(record);
+  std::string dedup_key = rejection_dedup_key(record);
+  const auto counted = rejections_.count_by_owner.find(rejection.owner);
+  const std::size_t owner_count = counted == rejections_.count_by_owner.end() ? 0 : counted->second;
+  if (!is_anonymous && owner_count >= kMaxRejectionsPerOwner && !rejections_.index.contains(dedup_key)) {
+    dedup_key = fmt::format("{}\n{}", rejection.owner, record.outcome);
+    record.target.clear();
+    record.client_ip.clear();
+    record.message =
+        fmt::format("further refusals of {} and its access keys, with any action and target", rejection.owner);
+  }
+  if (const auto equal = rejections_.index.find(dedup_key); equal != rejections_.index.end()) {
+    ++rejections_.records[equal->second].record.count;
+    return;
+  }
+  if (is_anonymous) {
+    if (rejections_.anonymous_count >= std::max<std::size_t>(limits_.max_rejections_per_flush / 20, 1)) {
+      ++rejections_.dropped_anonymous;
+      return;
+    }
+    ++rejections_.anonymous_count;
+  } else {
+    // Each owner has room for a few, whatever the others send.
+    if (rejections_.records.size() - rejections_.anonymous_count >= limits_.max_rejections_per_flush && owner_count >= limits_.max_rejections_per_flush / 50) {
+      ++rejections_.dropped;
+      return;
+    }
+    ++rejections_.count_by_owner[rejection.owner];
+  }
+  rejections_.index.emplace(std::move(dedup_key), rejections_.records.size());
+  rejections_.records.push_back(std::move(rejection));
+}
+
+void AuditWriter::take_rejections(std::vector<JournalRecord>& out) {
+  RejectionBatch batch = std::exchange(rejections_, {});
+  std::ranges::move(batch.records, std::back_inserter(out));
+  for (const auto& [actor, dropped] :
+       {std::pair("system", batch.dropped), std::pair("anonymous", batch.dropped_anonymous)}) {
+    if (dropped == 0) continue;
+    out.push_back({.record = {.time = clock_.wall_time(),
+                               .actor = actor,
+                               .request_id = random_id(),
+                               .action = std::string(to_string(AuditAction::audit_overflow)),
+                               .outcome = "done",
+                               .message = fmt::format("… and {} more", dropped)}});
+  }
+}
+
+Result<> AuditWriter::check_budget_locked(const std::string& owner) const {
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(budgets_.retry_delay(owner, clock_.now())).count();
+  if (seconds == 0) return {};
+  return fail(errors::AuditBudgetUsed{.owner = owner, .seconds = seconds},
+              fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
+}
+
+Result<> AuditWriter::check_budget(const std::string& owner) const {
+  const std::lock_guard lock(mutex_);
+  return check_budget_locked(owner);
+}
+
+void AuditWriter::charge_budget(const std::string& owner, std::uint64_t record_count) {
+  if (record_count == 0) return;
+  const std::lock_guard lock(mutex_);
+  budgets_.consume(owner, record_count, clock_.now());
+}
+
+AuditWriter::Counts AuditWriter::counts() const {
+  const std::lock_guard lock(mutex_);
+  return counts_;
+}
+
+bool AuditWriter::is_disk_stalled() const {
+  return writing_since_ && SteadyTime::clock::now() - *writing_since_ > kDiskStallTimeout;
+}
+
+AuditWriter::Status AuditWriter::status() const {
+  const AuditJournal::Backlog backlog = journal_.backlog();
+  const std::lock_guard lock(mutex_);
+  return {.backlog = backlog.records,
+          .is_disk_failing = write_failed_ || is_disk_stalled(),
+          .is_log_lagging = backlog.records >= limits_.max_backlog || backlog.age > kLogLagThreshold};
+}
+
+void AuditWriter::flush() {
+  std::unique_lock lock(mutex_);
+  const std::uint64_t ticket = ++flushes_requested_;
+  changed_.notify_all();
+  if (!changed_.wait_for(lock, kFlushTimeout, [&] { return flushes_completed_ >= ticket; })) return;
+  lock.unlock();
+  journal_.wait_until_drained(kFlushTimeout);
+}
+
+void AuditWriter::run() {
+  std::unique_lock lock(mutex_);
+  const auto should_flush = [this] { return stopping_ || flushes_requested_ > flushes_completed_; };
+  const auto is_urgent = [&] { return should_flush() || !waiting_.empty(); };
+  const auto has_buffered = [this] { return !successes_.empty() || !rejections_.records.empty(); };
+  SteadyTime due = SteadyTime::clock::now() + limits_.flush_interval;
+  for (bool is_last = false; !is_last;) {
+    if (!has_buffered()) {
+      changed_.wait_for(lock, kIdleCheck, [&] { return is_urgent() || has_buffered(); });
+      due = SteadyTime::clock::now() + limits_.flush_interval;
+    }
+    if (has_buffered()) changed_.wait_until(lock, due, is_urgent);
+    is_last = stopping_;
+    const bool force = should_flush();
+    const std::uint64_t served = flushes_requested_;
+    flush_repeats(force);
+    std::vector<JournalRecord> records;
+    if (force || SteadyTime::clock::now() >= due) {
+      records = std::exchange(successes_, {});
+      // Anybody can cause refusals. They stay here, where they are combined, and do not fill the backlog.
+      if (force || journal_.backlog().records <= limits_.max_backlog / 10) take_rejections(records);
+      due = SteadyTime::clock::now() + limits_.flush_interval;
+    }
+    if (!records.empty() || !waiting_.empty() || write_failed_) write(lock, records);
+    if (std::exchange(flushes_completed_, served) != served) changed_.notify_all();
+  }
+}
+
+// Writes these and `reveals_`, and answers the requests that wait.
+void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& records) {
+  using enum AuditJournal::FailurePolicy;
+  const std::vector<JournalRecord> reveals = std::exchange(reveals_, {});
+  std::vector<Callback> waiting = std::exchange(waiting_, {});
+  const bool tests_disk = write_failed_ && reveals.empty();
+  writing_since_ = SteadyTime::clock::now();
+  lock.unlock();
+  Result<> written;
+  if (!records.empty() || tests_disk) written = journal_.append(records, propose_from_memory);
+  if (!reveals.empty()) written = journal_.append(reveals, drop);
+  lock.lock();
+  writing_since_.reset();
+  if (!written && !write_failed_)
+    kLog.error("cannot write the audit journal; users get no secrets", {{"reason", written.error()}});
+  write_failed_ = !written;
+  if (!written) {
+    // Their records may be missing. So no request may rely on them, also none that has come meanwhile.
+    std::ranges::move(waiting_, std::back_inserter(waiting));
+    waiting_.clear();
+    reveals_.clear();
+    flush_repeats(true);
+    recent_.clear();
+    expiry_.clear();
+  }
+  lock.unlock();
+  for (Callback& on_done : waiting)
+    on_done(written ? Result<>() : Result<>(fail(errors::AuditDiskFails{})));
+  lock.lock();
+}
+
+std::string audit_budget_key(const RequestContext& ctx, bool is_emergency) {
+  return ctx.owner().id() + (is_emergency ? " (emergencies)" : "");
+}
+
+void record_audit(const ServiceContext& services, const RequestContext& ctx, std::string_view actor, AuditAction action,
+                  std::string_view target, const Error* rejection) {
+  // At a login the caller is not the actor yet.
+  const bool is_caller = ctx.caller && ctx.caller->name == actor && actor != "anonymous";
+  services.audit.record(make_audit_record(services, ctx, actor, action, target, rejection),
+                       is_caller ? ctx.owner().id() : "", ctx.forwarded_by);
+}
+
+Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<Reveal> reveals) {
+  if (reveals.empty() || ctx.caller->kind != identity::Caller::Kind::user) co_return Result<>{};
+  std::ranges::sort(reveals);
+  reveals.erase(std::ranges::unique(reveals).begin(), reveals.end());
+  // An emergency can open secrets, such as the content to which it returns.
+  const bool is_emergency = !ctx.emergency_reason.empty() && ctx.caller->has_permission_anywhere(Permission::emergency);
+  const JournalRecord prototype{
+      .record = make_audit_record(services, ctx, ctx.caller->name, AuditAction::config_reveal, "", nullptr),
+      .owner = audit_budget_key(ctx, is_emergency),
+      .forwarded_by = ctx.forwarded_by};
+  const auto recorded = co_await await_log(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
+    services.audit.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
+      response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
+    });
+  });
+  if (recorded) co_return Result<>{};
+  // The errors of the wait itself name the log, which is not involved.
+  Error error = recorded.error();
+  if (!error.is<errors::AuditBudgetUsed>() && !error.is<errors::AuditBacklogFull>()) error = errors::AuditDiskFails{};
+  record_audit(services, ctx, ctx.caller->name, AuditAction::config_reveal, reveals.front().target, &error);
+  co_return fail(std::move(error));
+}
+
+}  // namespace cc::service

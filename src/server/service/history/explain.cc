@@ -1,0 +1,377 @@
+#include "server/service/history/explain.h"
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "base/system/ip_address.h"
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/instances/instance_queries.h"
+#include "server/service/history/blame.h"
+#include "server/service/reads/config_lookup.h"
+#include "server/service/configs/errors.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/encryption/inline_values.h"
+
+namespace cc::service {
+namespace {
+
+// --- the instance ---
+
+struct IdentifiedInstance {
+  InstanceIdentity identity{};
+  std::optional<contract::InstanceSummary> described{};
+  std::string protocol{};
+  std::set<std::string> configs{};  // the keys of those that it has got
+};
+
+// People know the name or the address of an instance, but rarely all that it sends. So its latest request is preferred.
+Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, const RequestContext& ctx,
+                                                   const contract::ExplainKeyRequest& query) {
+  constexpr std::size_t kMaxRecords = 20'000;
+  if (!query.ip.empty() && !parse_ip(query.ip))
+    co_return fail(errors::ExplainAddressInvalid{.address = query.ip});
+  IdentifiedInstance assumed{
+      .identity = make_instance_identity(query.instance, query.labels, query.ip),
+      .described = contract::InstanceSummary{.name = query.instance, .ip = query.ip}};
+  if (assumed.identity.application.empty()) assumed.identity.application = query.application;
+  if (!query.labels.empty() || !query.ip.empty()) co_return assumed;
+  if (query.instance.empty()) co_return IdentifiedInstance{};
+
+  InstanceRange range{.address = query.environment + "/" + query.application + "/", .is_prefix = true};
+  CO_TRY(const InstancePage listing, co_await list_instances(services, ctx, range, kMaxRecords));
+  const auto address = parse_ip(query.instance);
+  const Instance* latest = nullptr;
+  for (const Instance& item : listing.items) {
+    const bool matches = address ? item.identity.ip == *address : item.name == query.instance;
+    if (matches && item.identity.visibility == InstanceIdentity::GrayVisibility::matching && (latest == nullptr || item.last_seen_at > latest->last_seen_at))
+      latest = &item;
+  }
+  if (latest == nullptr) co_return assumed;
+  IdentifiedInstance found{
+      .identity = latest->identity,
+      .described = contract::InstanceSummary{.name = latest->name, .ip = latest->ip, .last_seen_at = latest->last_seen_at},
+      .protocol = latest->protocol};
+  // It may also read other applications, such as a second group of Nacos.
+  range.address = query.environment + "/";
+  CO_TRY(const InstancePage others, co_await list_instances(services, ctx, range, kMaxRecords));
+  for (const InstancePage* const part : {&listing, &others}) {
+    for (const Instance& item : part->items) {
+      if (item.owner == latest->owner && item.member_name() == latest->member_name() &&
+          item.identity.application == latest->identity.application && item.release_number != 0)
+        found.configs.insert(item.address);
+    }
+  }
+  co_return found;
+}
+
+// Whether the instance reads other configs than `selected`, which the request has not chosen.
+bool reads_other_configs(const IdentifiedInstance& instance, const contract::ExplainKeyRequest& query,
+                         const PropertySources& selected) {
+  if (instance.configs.empty() || query.configs || query.profiles || !query.apollo_namespace.empty()) return false;
+  return instance.protocol == "nacos" || std::ranges::none_of(selected, [&](const PropertySource& item) {
+           return instance.configs.contains(item.config->release->address_text);
+         });
+}
+
+// The server does not know in which order the instance merges them: those of the application come first, by name.
+// Configs without keys are left out.
+Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, const RequestContext& ctx,
+                                                       const contract::ExplainKeyRequest& query,
+                                                       const std::set<std::string>& configs) {
+  constexpr std::size_t kMaxConfigs = 100;
+  std::vector<std::string> keys(configs.begin(), configs.end());
+  std::ranges::sort(keys, {}, [&](const std::string& key) {
+    return std::pair(split_address(key).application != query.application, std::string_view(key));
+  });
+  keys.resize(std::min(keys.size(), kMaxConfigs));
+  ClientSources found;
+  for (const std::string& key : keys) {
+    ReleasePtr release = services.view.find(key, ctx.instance);
+    if (!release || release->deleted) continue;
+    const Result<FlatConfigPtr> config = co_await inspect_config(services, ctx, std::move(release));
+    if (!config && config.error().code != Code::invalid_argument) co_return fail(config.error());
+    if (!config) continue;
+    for (const FlatDocument& document : std::views::reverse((*config)->documents)) {
+      if (document.profile_expressions.empty()) found.sources.push_back({.config = *config, .document = &document, .name = key});
+    }
+  }
+  found.merge = [all_sources = found.sources] { return merge_sources(all_sources); };
+  co_return found;
+}
+
+// --- the key in the sources ---
+
+// Sources that the instance would get without its gray releases, or in the cluster `default`.
+struct ReplacedSources {
+  const char* overridden_by;  // contract::KeySource::overridden_by
+  PropertySources sources;
+};
+
+std::size_t document_index(const PropertySource& source) {
+  return static_cast<std::size_t>(source.document - source.config->documents.data());
+}
+
+// Finds the key in documents, in each only once.
+class KeyLocator {
+ public:
+  KeyLocator(const RequestContext& ctx, std::string_view key) : ctx_(ctx), key_(key) {}
+
+  Result<std::optional<contract::KeySource>> find(const PropertySource& source) {
+    const Release& release = *source.config->release;
+    const FlatKeys& keys = source.document->keys;
+    const auto found = std::ranges::find(keys, key_, &FlatKey::key);
+    if (found == keys.end() || !seen_.emplace(release.address_text, release.gray_name, document_index(source)).second)
+      return std::nullopt;
+    TRY(contract::KeySource located, locate(source, static_cast<std::size_t>(found - keys.begin())));
+    return std::optional(std::move(located));
+  }
+
+  // For any key of the document, by its index.
+  Result<contract::KeySource> locate(const PropertySource& source, std::size_t index) {
+    const Release& release = *source.config->release;
+    const std::string& value = source.document->keys.at(index).value;
+    if (parsed_ != source.config) {  // the documents of a config usually follow each other
+      TRY(with_lines_, flatten_with_lines(release.format, reveal_content(ctx_, release)));
+      parsed_ = source.config;
+    }
+    return contract::KeySource{.config = release.address_text,
+                               .line = with_lines_.at(document_index(source)).lines.at(index),
+                               .release_number = release.number,
+                               .gray_name = release.gray_name,
+                               .value = value,
+                               .secret = release.secret || encryption::has_encrypted_values(value)};
+  }
+
+ private:
+  const RequestContext& ctx_;
+  std::string_view key_;
+  std::set<std::tuple<std::string, std::string, std::size_t>> seen_;  // config, gray release, document
+  FlatConfigPtr parsed_;
+  FlatDocuments with_lines_;
+};
+
+// As Spring Boot compares names.
+std::string relaxed_key_name(std::string_view key) {
+  std::string name;
+  for (const char c : key) {
+    if (c != '-' && c != '_') name.push_back(to_ascii_lower(c));
+  }
+  return name;
+}
+
+// The key that is nearest to a mistyped one, if there is one. The limits keep the work small.
+std::vector<std::string> find_misspelled_keys(std::string_view key, const FlatKeys& merged) {
+  constexpr std::size_t kMaxKey = 100, kMaxCompared = 1000, kMaxEditDistance = 2;
+  if (key.size() > kMaxKey) return {};
+  std::vector<std::string_view> candidates;
+  for (const FlatKey& entry : merged) {
+    if (entry.key != key && entry.key.size() <= key.size() + kMaxEditDistance && key.size() <= entry.key.size() + kMaxEditDistance)
+      candidates.push_back(entry.key);
+    if (candidates.size() == kMaxCompared) break;
+  }
+  const std::string_view closest = find_closest_match(key, candidates);
+  if (closest.empty()) return {};
+  return {std::string(closest)};
+}
+
+std::vector<std::string> find_similar_keys(std::string_view key, const FlatKeys& merged, bool match_substring) {
+  constexpr std::size_t kMaxSimilar = 20;
+  const std::string relaxed = relaxed_key_name(key);
+  std::vector<std::string> similar;
+  for (const FlatKey& entry : merged) {
+    const std::string name = relaxed_key_name(entry.key);
+    if (entry.key != key && (match_substring ? name.contains(relaxed) : name == relaxed)) similar.push_back(entry.key);
+    if (similar.size() == kMaxSimilar) break;
+  }
+  if (similar.empty() && match_substring) return find_misspelled_keys(key, merged);
+  return similar;
+}
+
+bool has_encrypted_directive(const FlatDocument& document) {
+  return std::ranges::any_of(document.directives, encryption::has_encrypted_values, &FlatKey::value) ||
+         std::ranges::any_of(document.profile_expressions, encryption::has_encrypted_values);
+}
+
+void list_merged_configs(const PropertySources& sources, contract::ExplainKeyResponse& out) {
+  std::set<const FlatConfig*> listed;
+  for (const PropertySource& source : sources) {
+    if (!listed.insert(source.config.get()).second) continue;
+    const Release& release = *source.config->release;
+    out.configs.push_back(release.address_text);
+    if (is_masked(release)) {
+      out.unreadable.push_back({.name = release.address_text, .reason = contract::kUnreadableSecret});
+    } else if (std::ranges::any_of(source.config->documents, has_encrypted_directive)) {
+      out.unreadable.push_back({.name = release.address_text, .reason = contract::kUnreadableDirective});
+    }
+  }
+}
+
+// Fills in all that needs no history. Returns the source of the value; null if the key has none. Blocks.
+Result<const PropertySource*> locate_key(const RequestContext& ctx, const ClientSources& client_sources,
+                                         const std::vector<ReplacedSources>& replaced, const Deadline& deadline,
+                                         contract::ExplainKeyResponse& out) {
+  const FlatKeys merged = client_sources.merge();
+  const auto value = std::ranges::find(merged, out.key, &FlatKey::key);
+  const bool has_value = value != merged.end();
+  out.similar_keys = find_similar_keys(out.key, merged, !has_value);
+  list_merged_configs(client_sources.sources, out);
+
+  KeyLocator locator(ctx, out.key);
+  const PropertySource* winner = nullptr;
+  const auto add = [&](const PropertySource& source, const char* overridden_by) -> Result<> {
+    if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
+    TRY(std::optional<contract::KeySource> found, locator.find(source));
+    if (!found) return {};
+    if (has_value && winner == nullptr && found->value == value->value) {
+      winner = &source;
+      out.source = std::move(found);
+    } else {
+      found->overridden_by = overridden_by;
+      out.overridden.push_back(*std::move(found));
+    }
+    return {};
+  };
+  for (const PropertySource& source : client_sources.sources)
+    TRYV(add(source, has_value ? contract::kOverriddenByPriority : contract::kOverriddenByList));
+  for (const auto& [cause, sources] : replaced) {
+    for (const PropertySource& source : sources)
+      TRYV(add(source, cause));
+  }
+  return winner;
+}
+
+// Fills in all keys, in place of one. The source that it returns is always null. Blocks.
+Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientSources& client_sources, std::string_view application,
+                                            const Deadline& deadline, contract::ExplainKeyResponse& out) {
+  const FlatKeys merged = client_sources.merge();
+  std::set<std::string_view> with_value;
+  for (const FlatKey& item : merged)
+    with_value.insert(item.key);
+  list_merged_configs(client_sources.sources, out);
+
+  KeyLocator locator(ctx, {});
+  std::map<std::string_view, contract::KeyInheritance> rows;
+  for (const PropertySource& source : client_sources.sources) {
+    if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
+    const bool is_own = source.config->release->address.application == application;
+    const FlatKeys& keys = source.document->keys;
+    for (std::size_t index = 0; index < keys.size(); ++index) {
+      const std::string& name = keys[index].key;
+      const bool is_first = !rows.contains(name);
+      if (is_first && rows.size() == contract::ExplainKeyResponse::kMaxKeys) {
+        out.has_more_keys = true;
+        continue;
+      }
+      contract::KeyInheritance& row = rows[name];
+      std::optional<contract::KeySource>& side = is_own ? row.local : row.inherited;
+      if (side) continue;
+      row.key = name;
+      TRY(side, locator.locate(source, index));
+      side->overridden_by = !with_value.contains(name) ? contract::kOverriddenByList : is_first ? "" : contract::kOverriddenByPriority;
+    }
+  }
+  for (auto& [name, row] : rows)
+    out.keys.push_back(std::move(row));
+  return static_cast<const PropertySource*>(nullptr);
+}
+
+// Removes a secret value, or decrypts it.
+void hide_or_reveal(const ServiceContext& services, const RequestContext& ctx, bool reveal, contract::KeySource& source) {
+  const ConfigAddress address = ConfigAddress::from_parts(split_address(source.config));
+  source.secret = source.secret || is_secret(services, address);
+  if (!source.secret) return;
+  if (!reveal || !try_reveal(ctx, source.config, source.release_number)) return source.value.reset();
+  if (services.keyring) source.value = encryption::decrypt_values(*services.keyring, address, Format::text, *source.value);
+}
+
+// What cannot be selected is left out: the instance does not depend on it.
+Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, RequestContext ctx, contract::ExplainKeyRequest query,
+                                                   ClientSourceSelector selector) {
+  std::vector<ReplacedSources> replaced;
+  if (std::exchange(ctx.instance, {}) != InstanceIdentity{}) {
+    if (auto published = co_await selector(services, ctx, query))
+      replaced.push_back({.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+  }
+  if (query.cluster != kDefaultCluster || !query.data_center.empty()) {
+    query.cluster = kDefaultCluster;
+    query.data_center.clear();
+    if (auto fallback = co_await selector(services, ctx, query))
+      replaced.push_back({.overridden_by = contract::kOverriddenByCluster, .sources = std::move(fallback->sources)});
+  }
+  co_return replaced;
+}
+
+}  // namespace
+
+Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::ExplainKeyRequest& query) {
+  SourcesRequest request{
+      .environment = query.environment, .applications = {query.application}, .cluster = query.cluster};
+  if (query.profiles) request.profiles = parse_name_list(*query.profiles);
+  std::vector<std::string> omitted = apply_config_selection(services, ctx, query.configs, request);
+  CO_TRYV(authorize_sources(services, ctx, request));
+  CO_TRY(PropertySources sources, co_await inspect_sources(services, ctx, request));
+  const std::string& shared = services.user_directory->policy().shared_application;
+  ClientSources found{
+      .sources = sources,
+      .is_shared_hidden = !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
+      .omitted = remove_selected_names(std::move(omitted), sources)};
+  found.merge = [all_sources = std::move(sources)] { return merge_sources(all_sources); };
+  co_return found;
+}
+
+Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services, RequestContext ctx, const contract::ExplainKeyRequest& query,
+                                                ClientSourceSelector selector) {
+  CO_TRYV(validate_name(query.environment, "environment", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(query.application, "application", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(query.cluster, "cluster", services.limits.max_name_bytes));
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read,
+                    query.environment + "/" + query.application, query.environment, query.application));
+  CO_TRY(IdentifiedInstance instance, co_await identify_instance(services, ctx, query));
+  ctx.instance = std::move(instance.identity);
+  CO_TRY(ClientSources client_sources, co_await selector(services, ctx, query));
+  std::vector<ReplacedSources> replaced;
+  if (reads_other_configs(instance, query, client_sources.sources)) {
+    CO_TRY(client_sources, co_await select_instance_configs(services, ctx, query, instance.configs));
+    RequestContext without_gray = ctx;
+    without_gray.instance = {};
+    if (auto published = co_await select_instance_configs(services, without_gray, query, instance.configs))
+      replaced.push_back({.overridden_by = contract::kOverriddenByGrayRelease, .sources = std::move(published->sources)});
+  } else if (!query.key.empty()) {
+    replaced = co_await select_replaced(services, ctx, query, selector);
+  }
+
+  contract::ExplainKeyResponse explanation{.key = query.key, .instance = std::move(instance.described)};
+  CO_TRY(const PropertySource* const winner, co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
+           return query.key.empty() ? list_all_keys(ctx, client_sources, query.application, deadline, explanation)
+                                     : locate_key(ctx, client_sources, replaced, deadline, explanation);
+         }));
+  explanation.omitted_configs = std::move(client_sources.omitted);
+  if (client_sources.is_shared_hidden) {
+    explanation.unreadable.push_back({.name = query.environment + "/" + services.user_directory->policy().shared_application,
+                                  .reason = contract::kUnreadableSharedApplication});
+  }
+  if (winner != nullptr) {
+    CO_TRY(KeyHistory key_history, co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
+    explanation.last_change = std::move(key_history.last_change);
+    explanation.origin = std::move(key_history.origin);
+    hide_or_reveal(services, ctx, query.reveal, *explanation.source);
+    if (!explanation.source->secret && key_history.previous_value && !encryption::has_encrypted_values(*key_history.previous_value))
+      explanation.previous_value = std::move(key_history.previous_value);
+  }
+  for (contract::KeySource& item : explanation.overridden)
+    hide_or_reveal(services, ctx, query.reveal, item);
+  for (contract::KeyInheritance& item : explanation.keys) {
+    if (item.local) hide_or_reveal(services, ctx, query.reveal, *item.local);
+    if (item.inherited) hide_or_reveal(services, ctx, query.reveal, *item.inherited);
+  }
+  co_return explanation;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,194 @@
+#include "server/service/history/history.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/checks/content_policy.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/configs/errors.h"
+#include "server/service/history/history_source.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// One side of a comparison, as the caller may see it.
+struct VisibleContent {
+  std::string content;
+  bool masked = false;
+};
+
+Result<VisibleContent> load_diff_side(const RequestContext& ctx, const HistorySource& source, const ConfigAddress& address, const ReleasePtr& published,
+                      DiffSide side) {
+  if (side.kind == DiffSide::Kind::draft) {
+    TRY(Draft draft, source.load_draft(ctx, address, published && published->secret));
+    return VisibleContent{.content = std::move(draft.content), .masked = draft.md5.empty()};
+  }
+  ReleasePtr release = published;
+  if (side.kind == DiffSide::Kind::release) {
+    TRY(auto found, source.load_release(address, side.release_number));
+    release = std::move(found.value);
+  }
+  if (side.kind == DiffSide::Kind::gray) {
+    TRY(release, source.load_gray_content(address, side.revision));
+  }
+  if (!release || release->deleted) return VisibleContent{};
+  if (is_hidden_from_caller(ctx, *release)) return VisibleContent{.content = {}, .masked = true};
+  return VisibleContent{.content = reveal_content(ctx, *release)};
+}
+
+// Checks a release that will be published again.
+Task<Result<>> check_rollback_schemas_async(ServiceContext& services, const RequestContext& ctx, ContentPolicy policy, const Release& release) {
+  if (policy.schemas.empty()) co_return Result<>();
+  co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) {
+    return check_rollback_schemas(ctx, policy, release, deadline);
+  });
+}
+
+// If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
+void mask_diff_contents(DiffContents& sides, bool before, bool after, bool same) {
+  const std::string hidden = std::string(kMask) + "\n";
+  if (before) sides.before = hidden;
+  if (after) sides.after = before && !same ? std::string(kMask) + " (not compared)\n" : hidden;
+}
+
+}  // namespace
+
+Result<DiffSide> DiffSide::parse(std::string_view text) {
+  if (text == "draft") return DiffSide{.kind = Kind::draft};
+  if (text == "published") return DiffSide{.kind = Kind::published};
+  if (text.starts_with('@')) {
+    const auto revision = parse_uint(text.substr(1), "a revision");
+    if (!revision || !std::in_range<std::int64_t>(*revision)) return fail(errors::InvalidDiffSide{.text = text});
+    return DiffSide{.kind = Kind::gray, .revision = *revision};
+  }
+  const auto version = parse_uint(text, "a release");
+  if (!version || *version == 0) {
+    return fail(errors::InvalidDiffSide{.text = text});
+  }
+  return DiffSide{.kind = Kind::release, .release_number = *version};
+}
+
+std::string DiffSide::to_string() const {
+  switch (kind) {
+    case Kind::draft:
+      return "draft";
+    case Kind::published:
+      return "published";
+    case Kind::release:
+      return fmt::format("{}", release_number);
+    case Kind::gray:
+      return fmt::format("@{}", revision);
+  }
+  std::unreachable();
+}
+
+Task<Result<QueryResult<Page<ReleaseInfo>>>> list_releases(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                                PageRequest page) {
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
+  CO_TRY(auto found, co_await query_history(services, ctx, WorkKind::query,
+                                            [&](const HistorySource& source) { return source.list_releases(address, page); }));
+  for (ReleaseInfo& info : found.value.items)
+    hide_checksums(services, ctx, info);
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+    std::erase_if(found.value.items, [](const ReleaseInfo& info) { return info.secret; });
+  co_return found;
+}
+
+Task<Result<std::vector<GrayContentInfo>>> list_gray_contents(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                                        const std::vector<ReleaseInfo>& releases) {
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_history, address));
+  if (releases.empty()) co_return std::vector<GrayContentInfo>();
+  co_return co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+    return source.list_gray_contents(address, releases.back().number, releases.front().number);
+  });
+}
+
+Task<Result<ReleasePtr>> read_gray_content(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
+                                           Revision revision) {
+  CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
+  CO_TRY(ReleasePtr found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+           return source.load_gray_content(address, revision);
+         }));
+  co_return reveal_or_mask(services, ctx, with_encrypted_values(std::move(found)));
+}
+
+Task<Result<DiffContents>> load_diff_contents(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, DiffSide before, DiffSide after) {
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_diff, address));
+  const auto is_unpublished = [](DiffSide side) { return side.kind == DiffSide::Kind::draft || side.kind == DiffSide::Kind::gray; };
+  if (is_unpublished(before) || is_unpublished(after)) {
+    CO_TRYV(authorize(services, ctx, Permission::read_draft, AuditAction::config_diff, address));
+  }
+  const ReleasePtr published = services.view.find(address.to_string());
+  if (published && published->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
+    CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_diff, address));
+  co_return co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) -> Result<DiffContents> {
+    TRY(VisibleContent first, load_diff_side(ctx, source, address, published, before));
+    TRY(VisibleContent second, load_diff_side(ctx, source, address, published, after));
+    DiffContents found{.before = std::move(first.content), .after = std::move(second.content)};
+    mask_diff_contents(found, first.masked, second.masked, before == after);
+    return found;
+  });
+}
+
+Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy, const Release& release,
+                                   const Deadline& deadline) {
+  const std::string& content = read_for_validation(ctx, release, policy);
+  auto checked = check_schemas(policy, release.format, content,
+                               errors::VersionOfConfig{.version = release.number, .name = release.address.name}, deadline);
+  if (checked || checked.error().code == Code::timeout) return checked;
+  std::vector<std::string> patterns;
+  patterns.reserve(policy.schemas.size());
+  for (const state::Schema* schema : policy.schemas)
+    patterns.push_back(schema->pattern);
+  return fail(std::move(checked).error().with_advice(errors::RollbackAgainstSchema{.patterns = patterns}));
+}
+
+Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ReleaseNumber target_release,
+                               std::string comment, std::optional<ExpectedRevision> expected) {
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
+  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    log::Command command;
+    log::RollBackConfig& payload = *command.mutable_roll_back_config();
+    to_proto(address, *payload.mutable_address());
+    payload.set_target_release(target_release);
+    payload.set_comment(comment);
+    payload.set_skip_unchanged(can_skip_unchanged(services, ctx, address));
+    if (expected) to_proto(*expected, *payload.mutable_expected());
+    const bool encrypts = services.keyring && is_secret(services, address);
+    const ContentPolicy policy = make_content_policy(services, address, is_secret(services, address));
+    if (services.archive != nullptr || encrypts || !policy.schemas.empty()) {
+      auto old = co_await query_history(services, ctx, WorkKind::query,
+                                        [&](const HistorySource& source) { return source.load_release(address, target_release); });
+      // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
+      // now.
+      if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::node)) {
+        const Release& release = *old->value;
+        CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
+        log::PublishConfigs::Item& archived = *payload.mutable_archived();
+        copy_type_fields(release, archived);
+        set_command_content(services.keyring.get(), address, release.secret || is_secret(services, address),
+                    read_for_validation(ctx, release),
+                    {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()}, archived);
+        end_secret_validation(ctx);
+        archived.set_secret(release.secret);
+      }
+    }
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
+  co_return to_publish_result(services, ctx, *std::move(outcome));
+}
+
+}  // namespace cc::service

@@ -1,0 +1,114 @@
+#include "server/service/history/history_source.h"
+
+#include <memory>
+#include <optional>
+#include <variant>
+
+#include "base/text/text.h"
+#include "model/migration.h"
+#include "server/service/configs/errors.h"
+#include "server/service/secrets/content_encryption.h"
+
+namespace cc::service {
+
+bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& moment) {
+  if (const auto* const limit = std::get_if<Revision>(&moment)) return revision <= *limit;
+  if (const auto* const limit = std::get_if<Timestamp>(&moment)) return time <= *limit;
+  return true;
+}
+
+bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& moment) {
+  return is_committed_as_of(release.revision, release.time, moment);
+}
+
+Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope,
+                                   const contract::PointInTime& moment) {
+  if (std::holds_alternative<std::monostate>(moment)) return {};
+  TRY(const state::PurgeWatermark purged, queries.get_purge_watermark());
+  if (purged.revision == 0 || is_committed_as_of(purged.revision, purged.time, moment)) return {};
+  return fail(errors::DeletedConfigsNotKept{.place = scope, .time = format_time(purged.time)});
+}
+
+Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& moment, GapPolicy gap_policy) const {
+  std::optional<ReleaseInfo> later;  // the oldest release after `moment` so far
+  // What happened between a backup and its restore is unknown.
+  const auto check_restore = [&](const ReleaseInfo* candidate) -> Result<> {
+    if (gap_policy == GapPolicy::ignore || !later || later->author != "restore") return {};
+    if (candidate != nullptr && moment == contract::PointInTime(candidate->revision)) return {};
+    TRY(const auto backup, local_queries_.get_restored_backup(later->revision));
+    if (!is_committed_as_of(backup.revision + 1, backup.time + std::chrono::seconds(1), moment) && backup.revision != 0) return {};
+    return fail(errors::HistoryLostByRestore{.key = address.to_string(), .revision = later->revision});
+  };
+  for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxItems) {
+    TRY(const auto found, list_releases(address, page));
+    for (const ReleaseInfo& info : found.value.items) {
+      if (is_published_as_of(info, moment)) {
+        TRYV(check_restore(&info));
+        return info.deleted ? 0 : info.number;
+      }
+      later = info;
+    }
+    if (found.value.next.empty()) break;
+    page.cursor = found.value.next;
+  }
+  TRYV(check_restore(nullptr));
+  // The other product may have had the config for longer: Nacos deletes history after 30 days.
+  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) && std::holds_alternative<Timestamp>(moment))
+    return fail(errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_time(later->time)});
+  if (!later || later->number != 1 || later->deleted) {
+    TRY(const bool is_complete, local_queries_.has_full_history(address));
+    if (!is_complete) return fail(errors::HistoryNotKept{.key = address.to_string()});
+  }
+  TRYV(check_tombstones_retained(local_queries_, address.to_string(), moment));  // it may have existed once before
+  return 0;
+}
+
+Result<QueryResult<Page<ReleaseInfo>>> HistorySource::list_releases(const ConfigAddress& address, const PageRequest& page) const {
+  return archive_ != nullptr ? archive_->list_releases(local_queries_, address, page, deadline_)
+                             : archive::make_local_result(local_queries_.list_releases(address, page));
+}
+
+Result<QueryResult<ReleasePtr>> HistorySource::load_release(const ConfigAddress& address, ReleaseNumber release_number) const {
+  TRY(auto found, archive_ != nullptr ? archive_->get_release(local_queries_, address, release_number, deadline_)
+                                      : archive::make_local_result(local_queries_.get_release(address, release_number)));
+  if (is_imported_author(found.value->author) &&
+      !caller_.has_permission_in_entire_scope(Permission::read, {.environment = address.environment, .application = address.application}))
+    return fail(errors::ImportedReleaseNeedsRole{.key = address.to_string()});
+  TRY(found.value, decrypt(std::move(found.value)));
+  return found;
+}
+
+Result<ReleasePtr> HistorySource::load_gray_content(const ConfigAddress& address, Revision revision) const {
+  TRY(ReleasePtr found,
+      archive_ != nullptr ? archive_->get_gray_content(local_queries_, address, revision, deadline_) : local_queries_.get_gray_content(address, revision));
+  if (!found) return fail(errors::GrayContentNotFound{.key = address.to_string(), .revision = revision});
+  return decrypt(std::move(found));
+}
+
+Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address, ReleaseNumber first,
+                                                                  ReleaseNumber last) const {
+  return archive_ != nullptr ? archive_->list_gray_contents(local_queries_, address, first, last, deadline_) : local_queries_.list_gray_contents(address);
+}
+
+Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {
+  TRY(ReleasePtr release, encryption::decrypt_release(keyring_, std::move(stored)));
+  if (!release || release->secret) return release;
+  const auto latest = local_queries_.list_releases(release->address, {.limit = 1, .cursor = {}});
+  if (!latest && latest.error().code != Code::not_found) return fail(latest.error());
+  if (!latest || latest->items.empty() || !latest->items.front().secret) return release;
+  auto secret = std::make_shared<Release>(*release);
+  secret->secret = true;
+  return secret;
+}
+
+Result<Draft> HistorySource::load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const {
+  TRY(Draft draft, local_queries_.get_draft(address));
+  return reveal_draft(keyring_, ctx, std::move(draft), is_config_secret);
+}
+
+Result<QueryResult<Page<AuditRecord>>> HistorySource::list_audit_records(const AuditFilter& filter, const PageRequest& page) const {
+  return archive_ != nullptr ? archive_->list_audit_records(local_queries_, filter, page, deadline_)
+                             : archive::make_local_result(local_queries_.list_audit_records(filter, page));
+}
+
+}  // namespace cc::service

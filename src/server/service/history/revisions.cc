@@ -1,0 +1,71 @@
+#include "server/service/history/revisions.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "server/service/authorization.h"
+#include "server/service/configs/errors.h"
+#include "server/service/history/rollback.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+  CO_TRY(auto changes, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_revision_changes(revision);
+         }));
+  if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
+  co_return changes;
+}
+
+}  // namespace
+
+Task<Result<std::vector<state::ConfigChange>>> read_revision(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_read));
+  CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
+  const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
+  const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
+  std::erase_if(changes, [&](const auto& change) {
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(change.release.address_text));
+    return !visible(address) || (anonymous && (change.release.secret || is_secret(services, address)));
+  });
+  if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
+  for (state::ConfigChange& change : changes)
+    hide_checksums(services, ctx, change.release);
+  co_return changes;
+}
+
+Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
+                                                          contract::ReadRevisionRequest request) {
+  const auto changes = co_await read_revision(services, ctx, request.revision);
+  if (!changes && changes.error().code != Code::not_found) co_return fail(changes.error());
+  contract::RevisionChanges response{.revision = request.revision, .changes = {}};
+  CO_TRY(response.gray_contents, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_revision_gray_contents(request.revision);
+         }));
+  const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
+  const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
+  std::erase_if(response.gray_contents, [&](const GrayContentInfo& gray) {
+    const ConfigAddress address = ConfigAddress::from_parts(split_address(gray.address));
+    return !visible(address) || (anonymous && is_secret(services, address));
+  });
+  if (!changes && response.gray_contents.empty()) co_return fail(changes.error());
+  if (changes) {
+    for (const state::ConfigChange& change : *changes)
+      response.changes.push_back({change.release, change.previous_release});
+  }
+  co_return response;
+}
+
+Task<Result<PublishResult>> roll_back_revision(ServiceContext& services, const RequestContext& ctx, contract::RollBackRevisionRequest request) {
+  if (request.revision == 0) co_return fail(errors::RevisionWithoutVisibleChange{.revision = request.revision});
+  co_return co_await roll_back_configs(
+      services, ctx,
+      {.target = {.revision = request.revision, .force = request.force}, .comment = std::move(request.comment)});
+}
+
+}  // namespace cc::service

@@ -1,0 +1,323 @@
+#include "server/service/history/rollback_passwords.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "documents/diff/key_diff.h"
+#include "documents/edit/copy_keys.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/diff/key_matching.h"
+#include "documents/search/plaintext_secrets.h"
+#include "documents/keys/text_values.h"
+#include "documents/keys/value_kind.h"
+#include "server/service/configs/errors.h"
+#include "server/service/secrets/secret_access.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kMaxListedPasswords = 20, kMaxKeptPasswords = 200, kMaxPasswordKey = 200;
+
+struct PasswordSide {
+  Format format;
+  std::string_view content;
+};
+
+// A value of one of the two contents.
+struct LocatedValue {
+  std::string name, value;  // `name`: for is_exposed_secret()
+  std::size_t document = 0;
+  std::string key{};                // if the format has flat keys
+  std::optional<TextValue> text{};  // otherwise
+};
+
+// A value of the earlier content whose password is not the current one.
+struct OldPassword {
+  enum class Kind {
+    replaces,
+    replaces_encrypted,  // in clear text
+    ambiguous,           // it replaces one of several
+    added,               // the current content has no such value
+  };
+  Kind kind;
+  LocatedValue old;
+  // Of the first two kinds: the value with the current password. In a text, what replaces TextValue::raw.
+  std::string replacement{};
+};
+using OldPasswords = std::vector<OldPassword>;
+
+bool has_password(std::string_view name, std::string_view value) {
+  return is_encrypted_value(value) || is_exposed_secret(name, value);
+}
+
+// The passwords in an address or a connection string: "postgres://shop:x@db", "Server=db;Password=x".
+std::vector<std::string_view> find_embedded_passwords(std::string_view value) {
+  std::vector<std::string_view> found;
+  for (std::size_t begin = 0, end = 0; begin < value.size(); begin = end + 1) {
+    end = std::min(value.find_first_of(value.contains(';') ? ";" : " ,&?", begin), value.size());
+    const std::string_view part = value.substr(begin, end - begin);
+    const std::size_t slashes = part.find("://"), at = part.rfind('@'), equals = part.find('=');
+    if (slashes != std::string_view::npos && at != std::string_view::npos) {
+      if (const std::size_t colon = part.find(':', slashes + 1); colon < at)
+        found.push_back(part.substr(colon + 1, at - colon - 1));
+    } else if (equals != std::string_view::npos && is_exposed_secret(part.substr(0, equals), "secret")) {
+      found.push_back(part.substr(equals + 1));
+    }
+  }
+  return found;
+}
+
+// `text` with replacements for some of its parts.
+std::string replace_parts(std::string_view text, std::vector<std::pair<std::string_view, std::string>> parts) {
+  std::ranges::sort(parts, {}, [](const auto& entry) { return entry.first.data(); });
+  std::string result;
+  const char* from = text.data();
+  for (const auto& [part, replacement] : parts)
+    result.append(std::exchange(from, part.data() + part.size()), part.begin()).append(replacement);
+  return result.append(from, text.data() + text.size());
+}
+
+// requires: they are of a text without flat keys
+std::string substitute_passwords(std::string_view target, const OldPasswords& passwords) {
+  std::vector<std::pair<std::string_view, std::string>> parts;
+  for (const OldPassword& entry : passwords) {
+    if (entry.kind != OldPassword::Kind::added) parts.emplace_back(entry.old.text->raw, entry.replacement);
+  }
+  return replace_parts(target, std::move(parts));
+}
+
+bool has_kind(const OldPasswords& passwords, OldPassword::Kind kind) {
+  return std::ranges::count(passwords, kind, &OldPassword::kind) != 0;
+}
+
+std::vector<LocatedValue> locate_values(const FlatDocuments& documents) {
+  std::vector<LocatedValue> values;
+  for (std::size_t i = 0; i < documents.size(); ++i) {
+    const ValuesByKey by_key = index_by_key(documents[i].keys);
+    for (const FlatKey& entry : documents[i].keys)
+      values.push_back(
+          {.name = classification_key(by_key, entry.key), .value = entry.value, .document = i, .key = entry.key});
+  }
+  return values;
+}
+
+std::vector<LocatedValue> locate_values(PasswordSide side) {
+  if (can_flatten(side.format)) return locate_values(flatten(side.format, side.content).value_or(FlatDocuments()));
+  std::vector<LocatedValue> values;
+  for (const TextValue& entry : extract_text_values(side.format, side.content)) {
+    if (entry.name != kUnnamedLineKey || has_password("", entry.value))
+      values.push_back({.name = entry.scope + entry.name, .value = std::string(entry.value), .text = entry});
+  }
+  return values;
+}
+
+// Pairs the values of two contents, and finds those with another password. Takes near-linear time.
+class PasswordSearch {
+ public:
+  // `is_embedded`: both are values of other contents.
+  PasswordSearch(PasswordSide latest, PasswordSide target, bool is_embedded = false) : is_embedded_(is_embedded) {
+    if (can_flatten(latest.format) && can_flatten(target.format)) {
+      pair_by_key(flatten(latest.format, latest.content).value_or(FlatDocuments()),
+                  flatten(target.format, target.content).value_or(FlatDocuments()));
+    } else {
+      pair_by_name(locate_values(latest), locate_values(target));
+    }
+  }
+
+  OldPasswords found;
+
+ private:
+  using Kind = OldPassword::Kind;
+
+  void pair_by_key(const FlatDocuments& latest, const FlatDocuments& target) {
+    const KeyMatching pairing(latest, target);
+    std::vector<ValuesByKey> current;
+    for (const FlatDocument& document : latest) {
+      current.push_back(index_by_key(document.keys));
+      for (const FlatKey& entry : document.keys)
+        current_.insert(entry.value);
+    }
+    for (const LocatedValue& old : locate_values(target)) {
+      if (const FlatKey* const other = pairing.counterpart_value(KeyMatching::after, old.document, old.key)) {
+        add_pair(other->value, old);
+        continue;
+      }
+      // Two passwords in a list are not similar, so they are paired by their position.
+      const std::size_t index = old.key.ends_with(']') ? old.key.rfind('[') : std::string::npos;
+      if (const auto list = index == std::string::npos
+                                ? std::nullopt
+                                : pairing.counterpart_key(KeyMatching::after, old.document, old.key.substr(0, index))) {
+        const std::size_t document = *pairing.counterpart_document(KeyMatching::after, old.document);
+        const auto other = current[document].find(*list + old.key.substr(index));
+        if (other != current[document].end() && !pairing.counterpart_value(KeyMatching::before, document, other->first) &&
+            has_password(old.name, old.value) && has_password(old.name, other->second)) {
+          add_pair(other->second, old);
+          continue;
+        }
+      }
+      add_single(Kind::added, old);
+    }
+  }
+
+  void pair_by_name(const std::vector<LocatedValue>& latest, const std::vector<LocatedValue>& target) {
+    using ValueList = std::vector<const LocatedValue*>;
+    std::map<std::string_view, std::pair<ValueList, ValueList>> by_name;
+    for (const LocatedValue& entry : latest) {
+      by_name[entry.name].first.push_back(&entry);
+      current_.insert(entry.value);
+    }
+    for (const LocatedValue& entry : target)
+      by_name[entry.name].second.push_back(&entry);
+    for (const auto& [name, sides] : by_name) {
+      const auto& [current, earlier] = sides;
+      std::set<std::string_view> known;
+      for (const LocatedValue* const entry : earlier)
+        known.insert(entry->value);
+      const auto is_new = [&](const LocatedValue* value) { return !known.contains(value->value); };
+      // Values of one name are paired in their order, unless some were added, removed or moved.
+      const bool is_in_order = std::ranges::equal(
+          current, earlier,
+          [&](const LocatedValue* value, const LocatedValue* old) { return value->value == old->value || is_new(value); });
+      const Kind fallback_kind = std::ranges::any_of(current, is_new) ? Kind::ambiguous : Kind::added;
+      for (std::size_t i = 0; i < earlier.size(); ++i)
+        is_in_order ? add_pair(current[i]->value, *earlier[i], current[i]->text) : add_single(fallback_kind, *earlier[i]);
+    }
+  }
+
+  void add_single(Kind kind, const LocatedValue& old) {
+    if (!current_.contains(old.value) && has_password(old.name, old.value)) found.push_back({.kind = kind, .old = old});
+  }
+
+  void add_pair(std::string_view current, const LocatedValue& old, const std::optional<TextValue>& text = {}) {
+    if (current == old.value) return;
+    std::string replacement(current);
+    const bool is_file =
+        trim(current).contains('\n') && trim(old.value).contains('\n') && !current.contains("-----BEGIN ");
+    if (is_file && !is_embedded_) {
+      const OldPasswords inside = PasswordSearch({Format::text, current}, {Format::text, old.value}, true).found;
+      if (has_kind(inside, Kind::ambiguous)) return add_single(Kind::ambiguous, old);
+      if (!inside.empty()) replacement = substitute_passwords(old.value, inside);
+      if (!inside.empty() && replacement == old.value) return add_single(Kind::added, old);
+      if (inside.empty() && !is_exposed_secret(old.name, "secret")) return;
+    } else if (!has_password(old.name, current) && !has_password(old.name, old.value)) {
+      return;
+    } else if (!is_exposed_secret(old.name, "secret")) {
+      // The host of an address goes back, and only its password stays.
+      const auto current_passwords = find_embedded_passwords(current), old_passwords = find_embedded_passwords(old.value);
+      std::vector<std::pair<std::string_view, std::string>> parts;
+      for (std::size_t i = 0; current_passwords.size() == old_passwords.size() && i < old_passwords.size(); ++i)
+        parts.emplace_back(old_passwords[i], current_passwords[i]);
+      if (!parts.empty()) replacement = replace_parts(old.value, std::move(parts));
+    }
+    if (replacement == old.value) return;
+    // A whole value keeps its quotes.
+    if (old.text)
+      replacement = text && replacement == current ? std::string(text->raw)
+                                     : replace_parts(old.text->raw, {{old.text->value, replacement}});
+    const bool exposes_plaintext =
+        is_encrypted_value(current) && !is_encrypted_value(old.value) && has_password(old.name, old.value);
+    found.push_back(
+        {.kind = exposes_plaintext ? Kind::replaces_encrypted : Kind::replaces, .old = old, .replacement = std::move(replacement)});
+  }
+
+  const bool is_embedded_;
+  std::set<std::string> current_;  // all values of the current content
+};
+
+std::string password_label(const LocatedValue& value, std::string_view content) {
+  // What looks like a name can be a part of the password.
+  if (value.text && (value.text->name == kUnnamedLineKey || is_plaintext_secret("", value.text->name)))
+    return fmt::format("line {}", std::count(content.begin(), value.text->raw.begin(), '\n') + 1);
+  return escape_unprintable(value.name, kMaxPasswordKey) + document_suffix(value.document);
+}
+
+bool is_changed_credential_file(const std::string& name, std::string_view latest, std::string_view target) {
+  return latest != target && is_credential_file(name, latest);
+}
+
+}  // namespace
+
+std::vector<Error> find_old_password_warnings(const RequestContext& ctx, const Release& latest, const Release& target) {
+  const std::string &current = reveal_content(ctx, latest), &earlier = reveal_content(ctx, target);
+  std::map<OldPassword::Kind, std::vector<std::string>> names;
+  if (is_changed_credential_file(latest.address.name, current, earlier)) {
+    names[OldPassword::Kind::replaces].push_back(latest.address.name);
+  } else {
+    const PasswordSearch search({latest.format, current}, {target.format, earlier});
+    for (const OldPassword& entry : search.found) {
+      std::vector<std::string>& list = names[entry.kind];
+      if (list.size() <= kMaxListedPasswords)
+        list.push_back(list.size() == kMaxListedPasswords ? "…" : password_label(entry.old, earlier));
+    }
+  }
+  const std::string& key = latest.address_text;
+  std::vector<Error> warnings;
+  for (const auto& [kind, list] : names) {
+    switch (kind) {
+      case OldPassword::Kind::replaces:
+        warnings.push_back(errors::RollbackRestoresPassword{.key = key, .names = list});
+        break;
+      case OldPassword::Kind::replaces_encrypted:
+        warnings.push_back(errors::RollbackRestoresClearPassword{.key = key, .names = list});
+        break;
+      case OldPassword::Kind::ambiguous:
+        warnings.push_back(errors::RollbackPasswordAmbiguous{.key = key, .names = list});
+        break;
+      case OldPassword::Kind::added:
+        warnings.push_back(errors::RollbackAddsPassword{.key = key, .names = list});
+        break;
+    }
+  }
+  return warnings;
+}
+
+Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const ReleasePtr& latest, const ReleasePtr& target,
+                                          const Deadline& deadline) {
+  const std::string &current = reveal_content(ctx, *latest), &earlier = reveal_content(ctx, *target);
+  if (is_changed_credential_file(latest->address.name, current, earlier)) return latest;
+  const auto find_replaced = [&](std::string_view content) {
+    OldPasswords found = PasswordSearch({latest->format, current}, {target->format, content}).found;
+    std::erase_if(found, [](const OldPassword& entry) { return entry.kind == OldPassword::Kind::added; });
+    return found;
+  };
+  const auto reject = [&] {
+    return fail(errors::RollbackCannotKeepPasswords{.key = latest->address_text, .version = target->number});
+  };
+  const OldPasswords passwords = find_replaced(earlier);
+  if (passwords.empty()) return target;
+  if (passwords.size() > kMaxKeptPasswords || has_kind(passwords, OldPassword::Kind::ambiguous)) return reject();
+  std::string content = earlier;
+  if (can_flatten(target->format)) {
+    const AliasedKeys repeated = find_aliased_keys(target->format, content);
+    for (const OldPassword& entry : passwords) {
+      if (deadline.is_expired()) return fail(errors::CompareTimeout{});
+      if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
+      auto changed = set_key_multiline(target->format, content, entry.old.document, entry.old.key, entry.replacement);
+      if (!changed) return reject();
+      content = *std::move(changed);
+    }
+  } else {
+    content = substitute_passwords(earlier, passwords);
+  }
+  if (!check_format(target->format, content) || !find_replaced(content).empty()) return reject();
+  auto result = std::make_shared<Release>(*target);
+  result->size = content.size();
+  result->md5 = md5_hex(content);
+  result->sha256 = sha256_hex(content);
+  result->content = std::move(content);
+  return result;
+}
+
+}  // namespace cc::service

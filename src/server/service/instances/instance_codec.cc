@@ -1,0 +1,219 @@
+#include "server/service/instances/instance_codec.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "store/consensus/wire.h"
+
+namespace cc::service {
+namespace {
+
+using WireRecord = peer::InstancesResponse::Record;
+
+constexpr std::size_t kMessageHeaderBytes = 4;  // the tag and the length of a field, at most
+// Not 0, because a request can be noted while the answer is made.
+constexpr std::chrono::milliseconds kAgeOffset{1000};
+
+class InstanceRecordDecoder {
+ public:
+  InstanceRecordDecoder(const peer::InstancesResponse& in, Timestamp now) : now_(now) {
+    for (const peer::InstancesResponse::Content& item : in.contents()) {
+      contents_.push_back(std::make_shared<const DeliveredContent>(DeliveredContent{.release_number = item.release_number(),
+                                                                          .revision = item.revision(),
+                                                                          .id = item.id(),
+                                                                          .gray_name = item.gray_name(),
+                                                                          .is_secret = item.is_secret()}));
+    }
+    for (const peer::InstancesResponse::Traits& item : in.traits()) {
+      const RequestedNames names{.tenant = item.tenant(),
+                            .group = item.group(),
+                            .data_id = item.data_id(),
+                            .label = item.label(),
+                            .applications = item.applications(),
+                            .datacenter = item.datacenter()};
+      traits_.push_back(std::make_shared<const ClientTraits>(ClientTraits{.protocol = item.protocol(),
+                                                                          .user_agent = item.user_agent(),
+                                                                          .application = item.application(),
+                                                                          .access_key_application = item.access_key_application(),
+                                                                          .is_anonymous = item.is_anonymous(),
+                                                                          .reads_directories = item.reads_directories(),
+                                                                          .poll_ip = item.poll_ip(),
+                                                                          .requested_names = names}));
+    }
+  }
+
+  // False if it is invalid.
+  bool decode(const WireRecord& in, std::string_view previous, InstanceRecord& out) {
+    if (!in.owner().empty()) owner_ = in.owner();
+    out.record_key.assign(previous.substr(0, in.shared_prefix_bytes())).append(in.key_suffix()).append(owner_).push_back('\n');
+    if (std::ranges::count(out.record_key, '\n') != 3 || out.record_key <= previous || in.traits() == 0 ||
+        in.traits() > traits_.size())
+      return false;
+    out.traits = traits_[in.traits() - 1];
+    out.identity = {.ring_position = in.ring_position(),
+               .labels = {in.labels().begin(), in.labels().end()},
+               .application = out.traits->application};
+    if (in.sees_own()) out.identity.visibility = InstanceIdentity::GrayVisibility::matching;
+    if (in.ip().size() == out.identity.ip.size()) std::ranges::copy(in.ip(), out.identity.ip.begin());
+    out.current_content = content(in.current_content());
+    out.received_at = time(in.received_at());
+    out.confirmed_at = time(in.confirmed_at());
+    out.previous_content = content(in.previous_content());
+    out.notified_content = content(in.notified_content());
+    out.notified_at = time(in.notified_at());
+    out.first_seen_revision = in.first_seen_revision();
+    out.first_seen_at = time(in.first_seen_at());
+    out.last_seen_at = time(in.last_seen_at());
+    out.last_alive_at = time(in.last_alive_at());
+    out.watching_since = time(in.watching_since());
+    for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxPeriods; i += 3)
+      out.active_periods.push_back(
+          {.start = time(in.active_periods(i)), .end = time(in.active_periods(i + 1)), .aborted = in.active_periods(i + 2) != 0});
+    for (int i = 0; i < in.cold_reads_size() && out.cold_reads.size() < InstanceRecord::kMaxColdReads; ++i)
+      out.cold_reads.push_back(time(in.cold_reads(i)));
+    out.open_waits = in.open_waits();
+    out.detail = static_cast<InstanceRecord::DetailLevel>(in.detail());
+    out.has_name = in.has_name();
+    out.has_read = in.has_read();
+    out.is_proxy = in.is_proxy();
+    out.backs_off_after_abort = in.backs_off_after_abort();
+    return !in.has_reports() || decode_reports(in.reports(), out);
+  }
+
+ private:
+  bool decode_reports(const peer::InstancesResponse::Reports& in, InstanceRecord& out) const {
+    const auto last = static_cast<ReportedState>(in.last_state());
+    if (!content(in.content()) || last < ReportedState::applying || last > ReportedState::refused) return false;
+    out.reports = std::make_shared<const InstanceReports>(InstanceReports{.last_state = last,
+                                                                          .reported_at = time(in.reported_at()),
+                                                                          .has_revision = in.has_revision(),
+                                                                          .content = content(in.content()),
+                                                                          .applied = content(in.applied()),
+                                                                          .refused = content(in.refused()),
+                                                                          .refusal_reason = in.reason(),
+                                                                          .refused_at = time(in.refused_at())});
+    return true;
+  }
+  DeliveredContentPtr content(std::uint32_t number) const {
+    return number == 0 || number > contents_.size() ? nullptr : contents_[number - 1];
+  }
+  Timestamp time(std::uint64_t age) const { return decode_age(age, now_); }
+
+  const Timestamp now_;
+  std::string owner_;  // of the previous record
+  std::vector<DeliveredContentPtr> contents_;
+  std::vector<std::shared_ptr<const ClientTraits>> traits_;
+};
+
+}  // namespace
+
+std::uint64_t encode_age(Timestamp time, Timestamp now) {
+  return time == Timestamp{} ? 0 : static_cast<std::uint64_t>(std::max<std::int64_t>((now + kAgeOffset - time).count(), 1));
+}
+
+Timestamp decode_age(std::uint64_t age, Timestamp now) {
+  constexpr std::uint64_t kMaxAge = std::uint64_t{1} << 48;  // avoids an overflow
+  return age == 0 ? Timestamp{} : now + kAgeOffset - std::chrono::milliseconds(std::min(age, kMaxAge));
+}
+
+std::uint32_t InstanceRecordEncoder::intern(const DeliveredContentPtr& content) {
+  if (!content) return 0;
+  std::uint32_t& number = interned_ids_[content];
+  if (number != 0) return number;
+  peer::InstancesResponse::Content& out = *out_.add_contents();
+  out.set_release_number(content->release_number);
+  out.set_revision(content->revision);
+  out.set_id(content->id);
+  out.set_gray_name(content->gray_name);
+  out.set_is_secret(content->is_secret);
+  bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+  return number = static_cast<std::uint32_t>(out_.contents_size());
+}
+
+std::uint32_t InstanceRecordEncoder::intern(const std::shared_ptr<const ClientTraits>& traits) {
+  std::uint32_t& number = interned_ids_[traits];
+  if (number != 0) return number;
+  peer::InstancesResponse::Traits& out = *out_.add_traits();
+  out.set_protocol(traits->protocol);
+  out.set_user_agent(traits->user_agent);
+  out.set_application(traits->application);
+  out.set_access_key_application(traits->access_key_application);
+  out.set_is_anonymous(traits->is_anonymous);
+  out.set_reads_directories(traits->reads_directories);
+  out.set_poll_ip(traits->poll_ip);
+  out.set_tenant(traits->requested_names.tenant);
+  out.set_group(traits->requested_names.group);
+  out.set_data_id(traits->requested_names.data_id);
+  out.set_label(traits->requested_names.label);
+  out.set_applications(traits->requested_names.applications);
+  out.set_datacenter(traits->requested_names.datacenter);
+  bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+  return number = static_cast<std::uint32_t>(out_.traits_size());
+}
+
+void InstanceRecordEncoder::add(const InstanceRecord& record) {
+  const auto age = [&](Timestamp time) { return encode_age(time, now_); };
+  WireRecord& out = *out_.add_records();
+  const std::string_view owner = record.owner();
+  const std::string_view start = std::string_view(record.record_key).substr(0, record.record_key.size() - owner.size() - 1);
+  const auto shared_prefix = static_cast<std::size_t>(std::ranges::mismatch(previous_, start).in1 - previous_.begin());
+  out.set_shared_prefix_bytes(static_cast<std::uint32_t>(shared_prefix));
+  out.set_key_suffix(std::string(start.substr(shared_prefix)));
+  previous_ = start;
+  if (owner != previous_owner_) out.set_owner(previous_owner_ = owner);
+  out.set_traits(intern(record.traits));
+  if (!is_brief_) {
+    out.set_sees_own(record.identity.visibility == InstanceIdentity::GrayVisibility::matching);
+    out.set_ring_position(record.identity.ring_position);
+    out.mutable_ip()->assign(record.identity.ip.begin(), record.identity.ip.end());
+    out.mutable_labels()->Add(record.identity.labels.begin(), record.identity.labels.end());
+    out.set_has_name(record.has_name);
+    out.set_first_seen_revision(record.first_seen_revision);
+    out.set_first_seen_at(age(record.first_seen_at));
+  }
+  out.set_current_content(intern(record.current_content));
+  out.set_received_at(age(record.received_at));
+  out.set_confirmed_at(age(record.confirmed_at));
+  out.set_previous_content(intern(record.previous_content));
+  out.set_notified_content(intern(record.notified_content));
+  if (record.notified_content) out.set_notified_at(age(record.notified_at));
+  out.set_last_seen_at(age(record.last_seen_at));
+  out.set_last_alive_at(age(record.last_alive_at));
+  out.set_watching_since(age(record.watching_since));
+  for (const InstanceRecord::Period& period : record.active_periods) {
+    out.add_active_periods(age(period.start));
+    out.add_active_periods(age(period.end));
+    out.add_active_periods(period.aborted ? 1 : 0);
+  }
+  for (const Timestamp read : record.cold_reads)
+    out.add_cold_reads(age(read));
+  out.set_open_waits(record.open_waits);
+  out.set_detail(static_cast<std::uint32_t>(record.detail));
+  out.set_has_read(record.has_read);
+  out.set_is_proxy(record.is_proxy);
+  out.set_backs_off_after_abort(record.backs_off_after_abort);
+  if (record.reports) {
+    peer::InstancesResponse::Reports& reports = *out.mutable_reports();
+    reports.set_last_state(static_cast<std::uint32_t>(record.reports->last_state));
+    reports.set_reported_at(age(record.reports->reported_at));
+    reports.set_has_revision(record.reports->has_revision);
+    reports.set_content(intern(record.reports->content));
+    reports.set_applied(intern(record.reports->applied));
+    reports.set_refused(intern(record.reports->refused));
+    reports.set_reason(record.reports->refusal_reason);
+    reports.set_refused_at(age(record.reports->refused_at));
+  }
+  bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+}
+
+std::optional<std::vector<InstanceRecord>> decode_instance_records(const peer::InstancesResponse& in, Timestamp now) {
+  InstanceRecordDecoder decoder(in, now);
+  std::vector<InstanceRecord> records(static_cast<std::size_t>(in.records_size()));
+  for (std::size_t i = 0; i < records.size(); ++i) {
+    const std::string_view previous = i == 0 ? std::string_view() : std::string_view(records[i - 1].record_key);
+    if (!decoder.decode(in.records(static_cast<int>(i)), previous, records[i])) return std::nullopt;
+  }
+  return records;
+}
+
+}  // namespace cc::service

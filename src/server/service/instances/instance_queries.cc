@@ -1,0 +1,416 @@
+#include "server/service/instances/instance_queries.h"
+
+#include <algorithm>
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "server/service/instances/instance_codec.h"
+#include "server/service/reads/readable_configs.h"
+#include "server/service/context.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/consensus/wire.h"
+
+namespace cc::service {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::size_t kCursorReserveBytes = 4096;  // each answer has the position after which the node has more
+constexpr milliseconds kJobFanOutTimeout{1000};
+
+// Merges the sorted records of all nodes, a part at a time.
+class InstanceScanner {
+ public:
+  struct Query {
+    std::vector<std::string> prefixes;  // of the positions; sorted
+    std::string after{};
+    Scopes scopes{{"", ""}};
+    std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
+    bool is_brief = false;   // only contents and states are needed
+  };
+
+  InstanceScanner(FanOut& fan_out, const Clock& clock) : fan_out_(fan_out), clock_(clock) {}
+
+  // Calls `visitor` for each instance, in the order of their positions, until it returns false.
+  void run(const Query& query, const std::function<bool(MergedInstance&)>& visitor) {
+    fetch(query, [&](const std::vector<Group>& groups) {
+      const std::map<std::string, Group> linked = fetch_linked(groups);
+      const MergeContext scope{
+          .now = clock_.wall_time(), .is_incomplete = coverage().is_incomplete(), .last_node_start = last_start_};
+      for (const Group& group : groups) {
+        const auto link = linked.empty() ? linked.end() : linked.find(linked_record_key(group));
+        auto instance =
+            merge_records(group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
+        if (!instance) continue;
+        std::tie(instance->node, instance->site) = nodes_[instance->node_index];
+        if (!visitor(*instance)) return false;
+      }
+      return true;
+    });
+  }
+  InstanceCoverage coverage() const { return {.missing_nodes = fan_out_.missing_nodes(), .is_warming_up = is_warming_up_}; }
+  // Whether a node has sent a part of its records, and not the rest.
+  bool is_truncated() const {
+    const std::vector<NodeId> missing = fan_out_.missing_nodes();
+    return std::ranges::any_of(nodes_,
+                               [&](const auto& entry) { return std::ranges::binary_search(missing, entry.first); });
+  }
+
+ private:
+  using Group = std::vector<InstanceRecord>;  // those of one position
+  struct Cursor {
+    std::string after;
+    bool is_done = false;
+    std::deque<InstanceRecord> records{};  // received, and not yet in a group
+  };
+  using Cursors = std::map<NodeId, Cursor>;
+
+  static peer::Query make_request(const Query& query, const std::string& after, std::size_t max_bytes) {
+    peer::Query request;
+    peer::InstancesQuery& out = *request.mutable_instances();
+    out.set_limit(static_cast<std::uint32_t>(query.batch_size));
+    out.set_max_bytes(static_cast<std::uint32_t>(max_bytes));
+    out.set_after(after);
+    out.set_is_brief(query.is_brief);
+    for (const std::string& start : query.prefixes)
+      out.add_prefixes(start);
+    for (const auto& [environment, application] : query.scopes) {
+      peer::InstancesQuery::Scope& scope = *out.add_scopes();
+      scope.set_environment(environment);
+      scope.set_application(application);
+    }
+    return request;
+  }
+
+  std::uint16_t node_index(const FanOut::Response& response) {
+    const auto node = std::pair(response.node, response.site);
+    const auto number = std::ranges::find(nodes_, node) - nodes_.begin();
+    if (std::cmp_equal(number, nodes_.size())) nodes_.push_back(node);
+    return static_cast<std::uint16_t>(number);
+  }
+
+  // False if the answer is invalid.
+  bool receive(const FanOut::Response& response, Cursor& cursor) {
+    const auto parsed = consensus::parse_as<peer::InstancesResponse>(response.payload);
+    if (!parsed || (!parsed->next_cursor().empty() && parsed->next_cursor() <= cursor.after)) return false;
+    // The answer was made between question and receipt. If its clock agrees, the times of all nodes compare exactly.
+    const Timestamp created_at =
+        std::clamp(Timestamp(milliseconds(parsed->now_ms())), std::min(response.sent_at, response.received_at), response.received_at);
+    auto records = decode_instance_records(*parsed, created_at);
+    if (!records) return false;
+    const std::uint16_t source = node_index(response);
+    for (InstanceRecord& record : *records) {
+      record.node_index = source;
+      cursor.records.push_back(std::move(record));
+    }
+    cursor.after = parsed->next_cursor();
+    cursor.is_done = cursor.after.empty();
+    is_warming_up_ = is_warming_up_ || parsed->is_warming_up();
+    last_start_ = std::max(last_start_, decode_age(parsed->started_at(), created_at));
+    return true;
+  }
+
+  // Takes the records up to the position to which all nodes have sent theirs.
+  static std::vector<Group> take_complete_groups(Cursors& cursors) {
+    std::vector<Group> groups;
+    for (;;) {
+      const std::string* first = nullptr;
+      for (const auto& [node, cursor] : cursors) {
+        if (cursor.records.empty() && !cursor.is_done) return groups;
+        if (!cursor.records.empty() && (first == nullptr || cursor.records.front().record_key < *first))
+          first = &cursor.records.front().record_key;
+      }
+      if (first == nullptr) return groups;
+      const std::string position = *first;
+      Group& group = groups.emplace_back();
+      for (auto& [node, cursor] : cursors) {
+        if (cursor.records.empty() || cursor.records.front().record_key != position) continue;
+        group.push_back(std::move(cursor.records.front()));
+        cursor.records.pop_front();
+      }
+    }
+  }
+
+  void fetch(const Query& query, const std::function<bool(const std::vector<Group>&)>& visitor) {
+    constexpr std::size_t kMaxBufferedRecords = 5000;  // of one node: limits the memory while others catch up
+    Cursors cursors;
+    do {
+      const auto responses = fan_out_.query(
+          [&](const NodeId& node, std::size_t max_bytes) { return make_request(query, cursors.at(node).after, max_bytes); },
+          [&](const NodeId& node) {
+            const Cursor& cursor = cursors.try_emplace(node, query.after).first->second;
+            return !cursor.is_done && cursor.records.size() < kMaxBufferedRecords;
+          });
+      for (const FanOut::Response& response : responses) {
+        if (!receive(response, cursors.at(response.node))) fan_out_.mark_missing(response.node);
+      }
+      for (const NodeId& node : fan_out_.missing_nodes()) {
+        if (const auto it = cursors.find(node); it != cursors.end()) it->second.is_done = true;
+      }
+      if (!visitor(take_complete_groups(cursors))) return;
+    } while (std::ranges::any_of(cursors, [](const auto& entry) { return !entry.second.is_done; }));
+  }
+
+  // By position.
+  std::map<std::string, Group> fetch_linked(const std::vector<Group>& groups) {
+    constexpr std::size_t kMaxRequestBytes = consensus::PeerQuery::kMaxBytes / 4;
+    std::map<std::string, std::size_t> positions;  // with the number of instances that name it
+    for (const Group& group : groups)
+      ++positions[linked_record_key(group)];
+    // The waits from the address of a proxy with several instances behind it can be those of any of them.
+    std::erase_if(positions, [](const auto& entry) {
+      return entry.first.empty() || (entry.second > 1 && !entry.first.starts_with(kAnyDirectory));
+    });
+    std::map<std::string, Group> linked;
+    for (auto next = positions.begin(); next != positions.end();) {
+      Query query;
+      for (std::size_t bytes = 0; next != positions.end() && bytes < kMaxRequestBytes; ++next)
+        bytes += query.prefixes.emplace_back(next->first).size();
+      fetch(query, [&](const std::vector<Group>& found) {
+        for (const Group& group : found)
+          linked[group.front().record_key] = group;
+        return true;
+      });
+    }
+    return linked;
+  }
+
+  FanOut& fan_out_;
+  const Clock& clock_;
+  std::vector<std::pair<NodeId, std::string>> nodes_;  // with their sites, by InstanceRecord::source
+  bool is_warming_up_ = false;
+  Timestamp last_start_{};
+};
+
+// --- what only the view knows ---
+
+// `held`: anything with a version and the name of a gray release.
+template <class Held>
+void follow_promotion(const ServiceContext& services, const std::string& address, Revision content, Held& held) {
+  if (held.gray_name.empty()) return;
+  const view::PackedRelease* const published = services.view.find_packed(address);
+  if (published == nullptr || published->gray() == nullptr || !published->gray()->is_published_now(held.gray_name, content))
+    return;
+  held.release_number = published->number();
+  held.gray_name.clear();
+}
+
+// A reason can quote the content. If that is not known, it may be any.
+bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, const std::string& address, const DeliveredContent& refused) {
+  const identity::Caller& caller = *ctx.caller;
+  if (caller.kind == identity::Caller::Kind::anonymous && (refused.id == 0 || refused.is_secret)) return false;
+  const ConfigAddress config = ConfigAddress::from_parts(split_address(address));
+  if ((refused.id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config)) return false;
+  if (refused.is_secret || is_secret(services, config)) return try_reveal(ctx, address, refused.release_number);
+  return refused.id != 0 || can_reveal(caller, config);
+}
+
+void prepare_for_caller(const ServiceContext& services, const RequestContext& ctx, MergedInstance& instance) {
+  follow_promotion(services, instance.address, instance.content_id, instance);
+  follow_promotion(services, instance.address, instance.running_content.id, instance.running_content);
+  if (!instance.refusal) return;
+  follow_promotion(services, instance.address, instance.refusal->content.id, instance.refusal->content);
+  if (!instance.refusal->reason.empty() && !can_see_reason(services, ctx, instance.address, instance.refusal->content))
+    instance.refusal->reason.clear();
+}
+
+struct RawInstanceCounts {
+  // By key, version, gray release and Instance::content.
+  std::map<std::tuple<std::string, ReleaseNumber, std::string, Revision>, InstanceStateCounts, std::less<>> by_content{};
+  std::map<std::string, InstanceStateCounts> by_application{};
+  InstanceCoverage coverage{};
+};
+
+InstanceCounts aggregate_counts(const ServiceContext& services, RawInstanceCounts raw) {
+  std::map<std::tuple<std::string, ReleaseNumber, std::string>, InstanceCount> totals;
+  for (const auto& [held, states] : raw.by_content) {
+    const auto& [address, version, gray_name, content] = held;
+    InstanceCount count{.address = address, .release_number = version, .gray_name = gray_name};
+    follow_promotion(services, address, content, count);
+    totals.try_emplace({address, count.release_number, count.gray_name}, count).first->second.states += states;
+  }
+  InstanceCounts out{std::move(raw.coverage)};
+  out.by_application = std::move(raw.by_application);
+  for (auto& [held, sum] : totals)
+    out.items.push_back(std::move(sum));
+  return out;
+}
+
+FanOut make_job_fan_out(const FanOutSources& sources) {
+  FanOut fan_out(sources, Deadline(sources.clock, sources.clock.now() + kJobFanOutTimeout));
+  fan_out.skip_unreachable();
+  return fan_out;
+}
+
+}  // namespace
+
+Task<Result<InstancePage>> list_instances(ServiceContext& services, const RequestContext& ctx, InstanceRange range,
+                                             std::size_t limit) {
+  constexpr std::size_t kMinBatchSize = 100;  // some records are not listed
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<InstancePage> {
+    InstancePage found;
+    if (range.address.starts_with(kAnyDirectory) || range.address.contains('\n')) return found;
+    FanOut fan_out(services, deadline);
+    InstanceScanner instances(fan_out, services.clock);
+    instances.run({.prefixes = {range.is_prefix ? range.address : range.address + '\n'},
+                   .after = range.cursor,
+                   .scopes = readable_scopes(*ctx.caller),
+                   .batch_size = std::max(limit + 1, kMinBatchSize)},
+                  [&](MergedInstance& instance) {
+                    if (instance.was_replaced) return true;
+                    if (found.items.size() == limit) {
+                      found.next_cursor = found.items.back().record_key;
+                      return false;
+                    }
+                    found.items.push_back(std::move(instance));
+                    return true;
+                  });
+    static_cast<InstanceCoverage&>(found) = instances.coverage();
+    return found;
+  };
+  CO_TRY(InstancePage listing, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+  for (MergedInstance& instance : listing.items)
+    prepare_for_caller(services, ctx, instance);
+  co_return listing;
+}
+
+Task<Result<InstanceCounts>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses) {
+  std::set<std::string> prefixes;
+  for (const std::string& address : addresses) {
+    const AddressParts parts = split_address(address);
+    if (!address.starts_with(kAnyDirectory) && !address.contains('\n') &&
+        ctx.caller->has_permission(Permission::read, parts.environment, parts.application))
+      prefixes.insert(address + '\n');
+  }
+  if (prefixes.empty()) co_return InstanceCounts{};
+  const auto query_nodes = [&](const Deadline& deadline) -> Result<RawInstanceCounts> {
+    RawInstanceCounts counts;
+    FanOut fan_out(services, deadline);
+    InstanceScanner instances(fan_out, services.clock);
+    instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true}, [&](MergedInstance& instance) {
+      if (instance.was_replaced) return true;
+      counts.by_content[{std::move(instance.address), instance.release_number, std::move(instance.gray_name), instance.content_id}].add(instance.state);
+      counts.by_application[instance.identity.application].add(instance.state);
+      return true;
+    });
+    counts.coverage = instances.coverage();
+    return counts;
+  };
+  CO_TRY(RawInstanceCounts raw, co_await run_on_worker(services, ctx, WorkKind::fan_out, query_nodes));
+  co_return aggregate_counts(services, std::move(raw));
+}
+
+Task<std::set<std::string>> find_configs_without_instances(ServiceContext& services, const RequestContext& ctx,
+                                                      std::vector<std::string> addresses) {
+  constexpr std::size_t kAddressesPerRequest = 200;
+  using Addresses = std::set<std::string>;
+  Addresses found;
+  while (!addresses.empty()) {
+    Addresses part, prefixes;
+    for (; !addresses.empty() && part.size() < kAddressesPerRequest; addresses.pop_back())
+      prefixes.insert(*part.insert(addresses.back()).first + '\n');
+    const auto query_nodes = [&](const Deadline& deadline) -> Result<bool> {
+      FanOut fan_out(services, deadline);
+      InstanceScanner instances(fan_out, services.clock);
+      instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true}, [&](MergedInstance& instance) {
+        part.erase(instance.address);
+        return !part.empty();
+      });
+      return !instances.coverage().is_incomplete();
+    };
+    const RequestContext short_ctx = with_short_deadline(services, ctx);
+    const Result<bool> is_complete = co_await run_on_worker(services, short_ctx, WorkKind::fan_out, query_nodes);
+    if (!is_complete.value_or(false)) break;
+    found.merge(part);
+  }
+  co_return found;
+}
+
+RequestContext with_short_deadline(const ServiceContext& services, RequestContext ctx) {
+  if (!services.cluster->is_single_node()) ctx.deadline = std::min(ctx.deadline, services.clock.now() + milliseconds(500));
+  return ctx;
+}
+
+FleetSnapshot query_fleet(const FanOutSources& sources, const std::string& address) {
+  FleetSnapshot fleet;
+  FanOut fan_out = make_job_fan_out(sources);
+  InstanceScanner instances(fan_out, sources.clock);
+  instances.run({.prefixes = {address + '\n'}}, [&](MergedInstance& instance) {
+    fleet.instances.push_back(std::move(static_cast<Instance&>(instance)));
+    return true;
+  });
+  fleet.has_missing_nodes = !fan_out.missing_nodes().empty();
+  fleet.is_warming_up = instances.coverage().is_warming_up;
+  fleet.is_truncated = instances.is_truncated();
+  return fleet;
+}
+
+std::vector<std::string> query_changed_configs(const FanOutSources& sources) {
+  peer::Query request;
+  std::set<std::string> addresses;
+  FanOut fan_out = make_job_fan_out(sources);
+  for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t max_bytes) {
+         request.mutable_changed_configs()->set_max_bytes(static_cast<std::uint32_t>(max_bytes));
+         return request;
+       })) {
+    if (const auto parsed = consensus::parse_as<peer::ChangedConfigsResponse>(response.payload))
+      addresses.insert(parsed->addresses().begin(), parsed->addresses().end());
+  }
+  return {addresses.begin(), addresses.end()};
+}
+
+std::string handle_instances_request(const FanOutSources& sources, const peer::InstancesQuery& request,
+                                   const std::vector<std::string>& peer_environments) {
+  if (sources.instances == nullptr) return {};
+  const std::size_t max_bytes = std::min<std::size_t>(request.max_bytes(), consensus::PeerQuery::kMaxBytes);
+  Scopes scopes;
+  for (const peer::InstancesQuery::Scope& scope : request.scopes())
+    scopes.emplace(scope.environment(), scope.application());
+
+  const Timestamp now = sources.clock.wall_time();
+  peer::InstancesResponse out;
+  out.set_now_ms(now.time_since_epoch().count());
+  out.set_started_at(encode_age(sources.instances->started_at(), now));
+  out.set_is_warming_up(sources.instances->is_warming_up(now));
+  InstanceRecordEncoder encoder(out, now, request.is_brief());
+  // The node that asks checks can_see_reason() for its caller, but an observer is not trusted with that.
+  const auto withholds_reason = [&](const InstanceRecord& record) {
+    if (!record.reports || record.reports->refusal_reason.empty()) return false;
+    const DeliveredContentPtr& refused = record.reports->refused;
+    if (refused && refused->id != 0 && !refused->is_secret) return false;
+    return std::ranges::none_of(peer_environments, [&](std::string_view environment) {
+      return environment == encryption::kAllEnvironments || environment == split_address(record.address()).environment;
+    });
+  };
+  const auto add = [&](const InstanceRecord& record) {
+    encoder.add(record);
+    if (withholds_reason(record)) out.mutable_records(out.records_size() - 1)->mutable_reports()->clear_reason();
+    return std::cmp_not_equal(out.records_size(), request.limit()) &&
+           encoder.encoded_bytes() + 2 * kCursorReserveBytes < max_bytes;  // also room for a further record
+  };
+  for (const std::string& start : request.prefixes()) {
+    out.set_next_cursor(sources.instances->visit(start, request.after(), scopes, now, add));
+    if (!out.next_cursor().empty()) break;
+  }
+  return out.SerializeAsString();
+}
+
+std::string handle_changed_configs_request(const FanOutSources& sources, const peer::ChangedConfigsQuery& request) {
+  constexpr std::size_t kFieldHeaderBytes = 4;  // the tag and the length of a field, at most
+  if (sources.instances == nullptr) return {};
+  peer::ChangedConfigsResponse out;
+  std::size_t bytes = 0;
+  for (std::string& address : sources.instances->changed_configs(sources.clock.wall_time())) {
+    bytes += kFieldHeaderBytes + address.size();
+    if (bytes > request.max_bytes()) break;
+    out.add_addresses(std::move(address));
+  }
+  return out.SerializeAsString();
+}
+
+}  // namespace cc::service

@@ -1,0 +1,327 @@
+#include "server/service/instances/instance_record.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "base/system/ip_address.h"
+
+namespace cc::service {
+namespace {
+
+using RecordSpan = std::span<const InstanceRecord>;
+
+// A node notes a repeated read only once in this time.
+constexpr std::chrono::seconds kReadResolution{1};
+// A reporter repeats its report each minute. After this time it is no longer expected to report on a new content.
+constexpr std::chrono::minutes kReporterTimeout{3};
+
+// docs/reference/instance-rules.md has this table.
+std::chrono::milliseconds expected_poll_gap(std::string_view protocol, bool backs_off_after_abort) {
+  if (backs_off_after_abort) return std::chrono::seconds(35);  // agollo sleeps for 32 s after a failed poll
+  return std::chrono::seconds(protocol == "consul" ? 8 : 5);
+}
+
+// The record with the highest `rank` among those that are `eligible`; null if there is none.
+template <class Eligible, class Rank>
+const InstanceRecord* best_record(RecordSpan records, Eligible eligible, Rank rank) {
+  const InstanceRecord* best = nullptr;
+  for (const InstanceRecord& record : records) {
+    if (eligible(record) && (best == nullptr || rank(record) > rank(*best))) best = &record;
+  }
+  return best;
+}
+
+// The one that describes the instance best.
+const InstanceRecord& most_detailed_record(RecordSpan records) {
+  return *std::ranges::max_element(records, {},
+                                   [](const InstanceRecord& record) { return std::pair(record.detail, record.last_seen_at); });
+}
+
+bool is_directory_reader(RecordSpan records) {
+  return std::ranges::any_of(records, [](const InstanceRecord& record) { return record.traits->reads_directories; });
+}
+
+// --- the content ---
+
+struct LastContent {
+  DeliveredContentPtr content{};  // null: not known
+  Timestamp received_at{};
+};
+
+LastContent last_content(RecordSpan records, const MergeContext& context) {
+  const auto has_content = [](const InstanceRecord& record) { return record.current_content != nullptr; };
+  const InstanceRecord* read = best_record(records, has_content, [](const InstanceRecord& record) { return record.confirmed_at; });
+  if (read != nullptr) {
+    const Timestamp recent = read->confirmed_at - kReadResolution;
+    read = best_record(records, has_content, [&](const InstanceRecord& record) {
+      return std::tuple(record.confirmed_at >= recent, record.current_content->revision, record.confirmed_at);
+    });
+  }
+  const InstanceRecord* const notified = best_record(
+      records, [](const InstanceRecord& record) { return record.notified_content != nullptr; },
+      [](const InstanceRecord& record) { return record.notified_content->revision; });
+  // A notification stands for the read only if the nodes may have forgotten that read, and know of no later one.
+  if (notified != nullptr &&
+      (read == nullptr || (notified->notified_content->revision > read->current_content->revision && read->confirmed_at < notified->notified_at &&
+                           (context.is_incomplete || read->confirmed_at < context.last_node_start ||
+                            notified->notified_at < context.now - kRenotifyWindow)))) {
+    LastContent assumed{.content = notified->notified_content, .received_at = notified->notified_at};
+    for (const InstanceRecord& record : records) {
+      if (record.notified_content && is_same_delivery(*record.notified_content, *assumed.content))
+        assumed.received_at = std::min(assumed.received_at, record.notified_at);
+    }
+    return assumed;
+  }
+  if (read == nullptr) return {};
+  LastContent delivery{.content = read->current_content, .received_at = read->received_at};
+  for (const InstanceRecord& record : records) {
+    if (record.current_content && is_same_delivery(*record.current_content, *delivery.content)) delivery.received_at = std::min(delivery.received_at, record.received_at);
+  }
+  return delivery;
+}
+
+// --- reports ---
+
+bool reports_on_delivery(const InstanceReports& reports, const LastContent& delivery) {
+  if (!delivery.content) return false;
+  if (!reports.has_revision) return reports.reported_at >= delivery.received_at;
+  return reports.content->revision == delivery.content->revision ||
+         (reports.content->id != 0 && reports.content->id == delivery.content->id);
+}
+
+// The content that an instance has kept when it refused another one.
+DeliveredContent find_retained_content(RecordSpan records, const DeliveredContent& refused) {
+  DeliveredContentPtr applied, other;
+  const auto consider = [&](DeliveredContentPtr& best, const DeliveredContentPtr& content) {
+    if (content && content->revision < refused.revision && content->id != 0 && content->id != refused.id &&
+        (!best || content->revision > best->revision))
+      best = content;
+  };
+  for (const InstanceRecord& record : records) {
+    if (record.reports) consider(applied, record.reports->applied);
+    consider(other, record.current_content);
+    consider(other, record.previous_content);
+  }
+  return applied ? *applied : other ? *other : DeliveredContent{};
+}
+
+void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstance& out) {
+  const InstanceRecord* const reporter = best_record(
+      records, [](const InstanceRecord& record) { return record.reports != nullptr; },
+      [&](const InstanceRecord& record) { return std::pair(reports_on_delivery(*record.reports, delivery), record.reports->reported_at); });
+  if (reporter == nullptr) return;
+  const InstanceReports& last = *reporter->reports;
+  // Some instances can only tell that a content is invalid. No step may wait for their report.
+  const bool only_refuses = std::ranges::all_of(records, [](const InstanceRecord& record) {
+    return !record.reports || (record.reports->last_state == ReportedState::refused && !record.reports->applied);
+  });
+  const bool has_stopped = last.reported_at < delivery.received_at - kReporterTimeout;
+  out.reported_state = reports_on_delivery(last, delivery) ? last.last_state : only_refuses || has_stopped ? ReportedState::none : ReportedState::pending;
+  if (out.reported_state == ReportedState::refused) {
+    out.refusal = {.content = *delivery.content, .reason = last.refusal_reason, .time = last.refused_at};
+    // It may have refused a content from a node that is missing, and its reason may quote that.
+    if (!last.has_revision && !is_same_delivery(*last.content, *delivery.content)) out.refusal->content.id = 0;
+    out.running_content = find_retained_content(records, *delivery.content);
+    return;
+  }
+  const InstanceRecord* const refuser = best_record(
+      records, [](const InstanceRecord& record) { return record.reports && record.reports->refused; },
+      [](const InstanceRecord& record) { return record.reports->refused_at; });
+  if (refuser == nullptr) return;
+  const InstanceReports& past = *refuser->reports;
+  const bool was_withdrawn = out.reported_state == ReportedState::applied && past.refused->id == delivery.content->id;
+  if (!was_withdrawn) out.refusal = {.content = *past.refused, .reason = past.refusal_reason, .time = past.refused_at};
+}
+
+// --- waits ---
+
+struct WaitHistory {
+  std::vector<InstanceRecord::Period> active_periods{};
+  Timestamp watching_since{}, last_alive_at{};
+  std::uint32_t open_waits = 0;
+  bool backs_off_after_abort = false;
+
+  void add(RecordSpan records) {
+    for (const InstanceRecord& record : records) {
+      active_periods.insert(active_periods.end(), record.active_periods.begin(), record.active_periods.end());
+      if (record.open_waits != 0 && !record.active_periods.empty()) active_periods.back() = {record.active_periods.back().start, Timestamp::max()};
+      if (record.watching_since != Timestamp{} && (watching_since == Timestamp{} || record.watching_since < watching_since))
+        watching_since = record.watching_since;
+      last_alive_at = std::max(last_alive_at, record.last_alive_at);
+      open_waits += record.open_waits;
+      backs_off_after_abort = backs_off_after_abort || record.backs_off_after_abort;
+    }
+  }
+  // Among the periods that began before `time`, the one that ends last; null if there is none.
+  const InstanceRecord::Period* last_before(Timestamp time) const {
+    const InstanceRecord::Period* last = nullptr;
+    for (const InstanceRecord::Period& period : active_periods) {
+      if (period.start < time && (last == nullptr || std::pair(period.end, period.aborted) > std::pair(last->end, last->aborted)))
+        last = &period;
+    }
+    return last;
+  }
+};
+
+// A starting program can read several times, so the reads after one break are one restart. Only a program that reads
+// again and again, and has not come back for longer than its pause, ends each time before it can wait.
+std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& waits, bool is_silent) {
+  constexpr std::size_t kCrashLoopReads = 3, kMaxRestarts = 4;
+  std::vector<Timestamp> reads, restarts, since_last_wait;
+  for (const InstanceRecord& record : records)
+    reads.insert(reads.end(), record.cold_reads.begin(), record.cold_reads.end());
+  std::ranges::sort(reads);
+  const InstanceRecord::Period* const last_wait = waits.last_before(Timestamp::max());
+  const InstanceRecord::Period* counted = nullptr;
+  for (const Timestamp read : reads) {
+    const InstanceRecord::Period* const before = waits.last_before(read);
+    if (before == nullptr || !before->aborted || before->end > read) continue;
+    if (std::exchange(counted, before) != before) restarts.push_back(read);
+    if (before == last_wait && (since_last_wait.empty() || read - since_last_wait.back() >= kReadResolution))
+      since_last_wait.push_back(read);
+  }
+  if (is_silent && since_last_wait.size() >= kCrashLoopReads)
+    restarts.insert(restarts.end(), since_last_wait.begin() + 1, since_last_wait.end());
+  if (restarts.size() > kMaxRestarts) restarts.erase(restarts.begin(), restarts.end() - kMaxRestarts);
+  return restarts;
+}
+
+bool is_crash_looping(const Instance& instance, Timestamp now) {
+  constexpr std::chrono::minutes kRecent{1};
+  const auto restart_count = std::ranges::count_if(instance.restarts, [&](Timestamp restart) { return restart > instance.received_at; });
+  return restart_count >= 2 && instance.restarts.back() >= now - kRecent;
+}
+
+InstanceState compute_instance_state(const Instance& instance, bool is_lost, bool is_silent) {
+  if (is_lost) return InstanceState::lost;
+  if (instance.reported_state == ReportedState::refused) return InstanceState::refused;
+  if (instance.reported_state == ReportedState::applied) return InstanceState::applied;
+  if (is_silent) return InstanceState::unknown;
+  return instance.is_watcher || instance.reported_state == ReportedState::applying ? InstanceState::running : InstanceState::unknown;
+}
+
+void describe_instance(RecordSpan records, MergedInstance& out) {
+  const InstanceRecord& detailed = most_detailed_record(records);
+  const bool has_name = std::ranges::any_of(records, &InstanceRecord::has_name);
+  out.record_key = detailed.record_key;
+  out.address = detailed.address();
+  if (has_name) out.name = detailed.instance_name();
+  out.ip = detailed.identity.ip != IpAddress{} ? cc::to_string(detailed.identity.ip)
+                 : has_name                          ? std::string()
+                                                     : std::string(detailed.instance_name());
+  out.user_agent = detailed.traits->user_agent;
+  out.protocol = detailed.traits->protocol;
+  out.requested_names = detailed.traits->requested_names;
+  out.identity = detailed.identity;
+  out.owner = detailed.owner().substr(0, detailed.owner().find(kApplicationSeparator));
+  out.is_anonymous = detailed.traits->is_anonymous;
+  out.access_key_application = detailed.traits->access_key_application;
+  out.node_index = std::ranges::max_element(records, {}, [](const InstanceRecord& record) {
+                  return std::pair(record.open_waits != 0, record.last_seen_at);
+                })->node_index;
+  out.first_seen_revision = detailed.first_seen_revision;
+  out.first_seen_at = detailed.first_seen_at;
+  for (const InstanceRecord& record : records) {
+    if (!record.cold_reads.empty()) out.last_cold_read_at = std::max(out.last_cold_read_at, record.cold_reads.back());
+  }
+}
+
+void merge_seen_times(RecordSpan records, MergedInstance& out) {
+  for (const InstanceRecord& record : records) {
+    out.first_seen_revision = std::min(out.first_seen_revision, record.first_seen_revision);
+    out.first_seen_at = std::min(out.first_seen_at, record.first_seen_at);
+    out.last_seen_at = std::max(out.last_seen_at, record.last_seen_at);
+  }
+}
+
+}  // namespace
+
+std::string make_record_key(std::string_view address, std::string_view instance_name, std::string_view owner) {
+  std::string record_key;
+  record_key.reserve(address.size() + instance_name.size() + owner.size() + 3);
+  for (const std::string_view part : {address, instance_name, owner})
+    record_key.append(part).push_back('\n');
+  return record_key;
+}
+
+std::string_view InstanceRecord::address() const {
+  return std::string_view(record_key).substr(0, record_key.find('\n'));
+}
+
+std::string_view InstanceRecord::instance_name() const {
+  const std::string_view rest = std::string_view(record_key).substr(address().size() + 1);
+  return rest.substr(0, rest.find('\n'));
+}
+
+std::string_view InstanceRecord::owner() const {
+  const std::string_view rest = std::string_view(record_key).substr(address().size() + instance_name().size() + 2);
+  return rest.substr(0, rest.find('\n'));
+}
+
+std::string linked_record_key(std::span<const InstanceRecord> records) {
+  const InstanceRecord& record = most_detailed_record(records);
+  if (is_directory_reader(records)) return make_record_key(kAnyDirectory, record.instance_name(), record.owner());
+  const std::string& proxy = record.traits->poll_ip;
+  return proxy.empty() ? std::string() : make_record_key(record.address(), proxy, record.owner());
+}
+
+std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> records,
+                                            std::span<const InstanceRecord> linked, const MergeContext& context) {
+  if (std::ranges::any_of(records, &InstanceRecord::is_proxy) &&
+      std::ranges::none_of(records, &InstanceRecord::has_read))
+    return std::nullopt;
+  MergedInstance instance;
+  describe_instance(records, instance);
+  merge_seen_times(records, instance);
+
+  const LastContent delivery = last_content(records, context);
+  if (delivery.content) {
+    instance.running_content = *delivery.content;
+    instance.release_number = delivery.content->release_number;
+    instance.revision = delivery.content->revision;
+    instance.gray_name = delivery.content->gray_name;
+    instance.content_id = delivery.content->id;
+    instance.received_at = delivery.received_at;
+  }
+  merge_reports(records, delivery, instance);
+
+  WaitHistory waits, linked_waits;
+  waits.add(records);
+  linked_waits.add(linked);
+  instance.has_concurrent_watches = waits.open_waits > 1;
+  if (is_directory_reader(records)) {
+    waits.add(linked);
+    merge_seen_times(linked, instance);
+  } else if (waits.watching_since == Timestamp{} && linked_waits.open_waits <= 1) {  // several waits cannot be told apart
+    waits.add(linked);
+    // Not since when they are known: the waits from that address may have been those of another instance.
+    for (const InstanceRecord& record : linked)
+      instance.last_seen_at = std::max(instance.last_seen_at, record.last_seen_at);
+  }
+  const InstanceRecord::Period* const last_wait = waits.last_before(Timestamp::max());
+  instance.is_watcher = waits.watching_since != Timestamp{};
+  instance.is_waiting = waits.open_waits != 0;
+  instance.last_alive_at = waits.last_alive_at;
+  for (const InstanceRecord::Period& period : waits.active_periods) {
+    if (period.aborted) instance.last_disconnect_at = std::max(instance.last_disconnect_at, period.end);
+  }
+  instance.max_poll_gap = expected_poll_gap(instance.protocol, waits.backs_off_after_abort && last_wait != nullptr && last_wait->aborted);
+  const Timestamp silent_since = std::max(waits.last_alive_at, waits.watching_since);
+  bool is_silent = instance.is_watcher && !instance.is_waiting && context.now - silent_since > instance.max_poll_gap;
+  instance.restarts = detect_restarts(records, waits, is_silent);
+
+  if (is_silent && !context.is_incomplete && context.now - silent_since > kLostInstanceTtl) {
+    if (context.now - instance.last_seen_at > kLostInstanceTtl) return std::nullopt;
+    if (instance.restarts.empty()) instance.is_watcher = is_silent = false;  // now it only reads
+  }
+  const bool is_lost = !context.is_incomplete && (is_silent || is_crash_looping(instance, context.now));
+  instance.state = compute_instance_state(instance, is_lost, is_silent || is_crash_looping(instance, context.now));
+  instance.was_replaced = is_lost && instance.restarts.empty() && instance.reported_state != ReportedState::refused &&
+                          delivery.content && silent_since - instance.received_at > kReplacementThreshold;
+  return instance;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,527 @@
+#include "server/service/instances/instance_registry.h"
+
+#include <algorithm>
+#include <map>
+#include <mutex>
+#include <thread>
+#include <utility>
+
+#include <boost/intrusive/list.hpp>
+#include <boost/intrusive/set.hpp>
+#include <fmt/format.h>
+
+#include "server/service/checks/client_language.h"
+
+namespace cc::service {
+namespace {
+
+namespace intrusive = boost::intrusive;
+using RecordDetail = InstanceRecord::DetailLevel;
+
+// The scope of a key: "prod/shop" for "prod/shop/default/a.yaml".
+std::string_view application_prefix(std::string_view address) {
+  return address.substr(0, address.find('/', address.find('/') + 1));
+}
+
+std::string descriptor_record_key(std::string_view address, const InstanceDescriptor& descriptor) {
+  if (descriptor.shared_application.empty() || split_address(address).application != descriptor.shared_application)
+    return make_record_key(address, descriptor.instance_name, descriptor.owner);
+  return make_record_key(address, descriptor.instance_name, descriptor.owner + kApplicationSeparator + descriptor.traits.application);
+}
+
+bool is_partial(const InstanceIdentity& instance) {
+  return instance.visibility == InstanceIdentity::GrayVisibility::unlabelled || instance.visibility == InstanceIdentity::GrayVisibility::any;
+}
+
+// Waits that follow each other closely are one period, so that the few periods of a record reach far back.
+void record_activity(InstanceRecord& record, Timestamp now) {
+  constexpr std::chrono::milliseconds kPeriodMergeGap{500};
+  record.last_alive_at = now;
+  if (record.open_waits != 0) return;
+  auto& periods = record.active_periods;
+  if (!periods.empty() && !periods.back().aborted && now - periods.back().end <= kPeriodMergeGap) {
+    periods.back().end = now;
+    return;
+  }
+  if (periods.size() == InstanceRecord::kMaxPeriods) {
+    periods[1].start = periods[0].start;
+    periods.erase(periods.begin());
+  }
+  periods.push_back({.start = now, .end = now});
+}
+
+bool has_read_since_last_wait(const InstanceRecord& record) {
+  return !record.cold_reads.empty() &&
+         (record.active_periods.empty() || record.cold_reads.back() >= record.active_periods.back().end);
+}
+
+void record_cold_read(InstanceRecord& record, Timestamp now) {
+  auto& reads = record.cold_reads;
+  if (record.open_waits != 0 || (has_read_since_last_wait(record) && now - reads.back() < std::chrono::seconds(1)))
+    return;
+  if (reads.size() == InstanceRecord::kMaxColdReads) reads.erase(reads.begin());
+  reads.push_back(now);
+}
+
+}  // namespace
+
+struct InstanceRegistry::Entry {
+  struct Owner;
+  struct Canary {
+    std::string address;
+    Timestamp since;
+  };
+
+  InstanceRecord record;
+  intrusive::set_member_hook<intrusive::optimize_size<true>> by_key{};
+  intrusive::list_member_hook<> by_age{}, by_owner{};
+  Owner* owner = nullptr;  // null: it was evicted, and lives only for its holds
+  // Of kAnyDirectory: see canary_config().
+  std::unique_ptr<Canary> canary{};
+  Timestamp marked_proxy_at{};  // when InstanceRecord::is_proxy was last set
+  std::uint32_t handle_count = 0;
+  // Fresh reads of the same content during its present wait. Such a program reads all the time, not only at its start.
+  std::uint8_t redundant_reads = 0;
+};
+
+struct InstanceRegistry::Entry::Owner {
+  std::string_view name;  // its key in Table::owners
+  // Least recently seen first.
+  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_owner>> entries;
+  std::shared_ptr<const ClientTraits> traits;  // those of its last request, for sharing
+};
+
+// All functions require that `mutex` is held.
+struct InstanceRegistry::Table {
+  struct GetRecordKey {
+    using type = std::string;
+    const std::string& operator()(const Entry& entry) const { return entry.record.record_key; }
+  };
+
+  explicit Table(std::size_t limit) : max_records(limit) {}
+
+  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, RequestStamp now);
+  Entry& add(std::string record_key, const std::string& owner_name, RequestStamp now);
+  bool has_capacity(std::string_view owner_name) const;
+  void mark_seen(Entry& entry, Timestamp now);
+  void evict(Entry& entry);
+  DeliveredContentPtr intern(const DeliveredContent& content);
+  void set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now);
+  void record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now);
+  void record_claimed_content(InstanceRecord& record, const view::PackedRelease& release, const PollRequest& poll,
+                          bool is_certain, Timestamp now);
+  void mark_changed(std::string_view address, Timestamp now);
+
+  const std::size_t max_records;
+  std::mutex mutex;
+  Timestamp started_at{}, warm_up_ends_at{};
+  std::size_t evicted = 0;  // entries that live only for their holds
+  // It owns the entries.
+  intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_key), &Entry::by_key>,
+                 intrusive::key_of_value<GetRecordKey>>
+      entries;
+  // Those without a hold, least recently seen first.
+  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle;
+  std::map<std::string, Entry::Owner, std::less<>> owners;
+  std::set<std::pair<std::size_t, std::string_view>> shares;                    // number of entries, and their owner
+  std::array<DeliveredContentPtr, 256> contents;                                     // recent ones, for sharing
+  std::map<std::string, Timestamp, std::less<>> changed;                             // by key
+  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes;  // last seen, by application_prefix()
+};
+
+InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name, RequestStamp now) {
+  if (entries.size() >= max_records) evict(owners.find(shares.rbegin()->second)->second.entries.front());
+  const auto owner = owners.try_emplace(owner_name).first;
+  owner->second.name = owner->first;
+  auto created = std::make_unique<Entry>();
+  created->record.record_key = std::move(record_key);
+  created->record.first_seen_revision = now.revision;
+  created->record.first_seen_at = now.time;
+  created->owner = &owner->second;
+  auto& owned = owner->second.entries;
+  shares.emplace(owned.size() + 1, owner->second.name);
+  shares.erase({owned.size(), owner->second.name});
+  Entry& entry = *created.release();
+  entries.insert(entry);
+  owned.push_back(entry);
+  idle.push_back(entry);
+  return entry;
+}
+
+void InstanceRegistry::Table::evict(Entry& entry) {
+  Entry::Owner& owner = *std::exchange(entry.owner, nullptr);
+  auto share = shares.extract({owner.entries.size(), owner.name});
+  owner.entries.erase(owner.entries.iterator_to(entry));
+  if (owner.entries.empty()) {
+    owners.erase(owners.find(owner.name));
+  } else {
+    share.value().first = owner.entries.size();
+    shares.insert(std::move(share));
+  }
+  entries.erase(entries.iterator_to(entry));
+  if (entry.handle_count != 0) {
+    ++evicted;
+    return;
+  }
+  idle.erase(idle.iterator_to(entry));
+  const std::unique_ptr<Entry> last(&entry);
+}
+
+// Not only the largest owner is refused: two of them could take turns.
+bool InstanceRegistry::Table::has_capacity(std::string_view owner_name) const {
+  if (evicted < max_records) return true;
+  const auto owner = owners.find(owner_name);
+  return owner == owners.end() || 2 * owner->second.entries.size() < shares.rbegin()->first;
+}
+
+void InstanceRegistry::Table::mark_seen(Entry& entry, Timestamp now) {
+  entry.record.last_seen_at = now;
+  if (entry.owner == nullptr) return;
+  auto& owned = entry.owner->entries;
+  owned.splice(owned.end(), owned, owned.iterator_to(entry));
+  if (entry.handle_count == 0) idle.splice(idle.end(), idle, idle.iterator_to(entry));
+}
+
+InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail,
+                                          RequestStamp now) {
+  constexpr int kEvictionBatch = 8;  // more than one, so that the table shrinks
+  const auto is_expired = [&](const Entry& item) {
+    return item.handle_count == 0 && item.record.last_seen_at < now.time - kIdleTtl;
+  };
+  for (int i = 0; i < kEvictionBatch && !idle.empty() && is_expired(idle.front()); ++i)
+    evict(idle.front());
+  const auto it = entries.find(record_key);
+  Entry* existing = it == entries.end() ? nullptr : &*it;
+  if (existing != nullptr && is_expired(*existing)) evict(*std::exchange(existing, nullptr));
+  Entry& entry = existing != nullptr ? *existing : add(std::move(record_key), descriptor.quota_owner.id(), now);
+  InstanceRecord& record = entry.record;
+
+  using std::chrono::floor, std::chrono::minutes;
+  bool is_runtime_due = floor<minutes>(record.last_seen_at) != floor<minutes>(now.time);
+  if (detail >= record.detail) {
+    record.detail = detail;
+    record.has_name = descriptor.has_name;
+    record.identity = descriptor.instance;
+    if (is_partial(record.identity)) record.identity.visibility = InstanceIdentity::GrayVisibility::matching;
+    // With `format: files`, Spring Cloud Consul waits for folders, but reads single keys.
+    std::optional<ClientTraits> directory_traits;
+    if (record.traits && record.traits->reads_directories && !descriptor.traits.reads_directories)
+      directory_traits.emplace(descriptor.traits).reads_directories = true;
+    const ClientTraits& traits = directory_traits ? *directory_traits : descriptor.traits;
+    if (!record.traits || *record.traits != traits) {
+      std::shared_ptr<const ClientTraits>& cached = entry.owner->traits;
+      if (!cached || *cached != traits) cached = std::make_shared<const ClientTraits>(traits);
+      record.traits = cached;
+      is_runtime_due = true;
+    }
+  }
+  if (is_runtime_due && record.detail != RecordDetail::report_only && record.address() != kAnyDirectory) {
+    const ClientLanguage runtime = detect_client_language(record.traits->protocol, record.traits->user_agent);
+    runtimes[std::string(application_prefix(record.address()))][runtime] = now.time;
+  }
+  mark_seen(entry, now.time);
+  return entry;
+}
+
+DeliveredContentPtr InstanceRegistry::Table::intern(const DeliveredContent& content) {
+  DeliveredContentPtr& recent = contents[(content.revision * 31 + content.id * 7 + content.release_number) % contents.size()];
+  if (!recent || *recent != content) recent = std::make_shared<const DeliveredContent>(content);
+  return recent;
+}
+
+void InstanceRegistry::Table::set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now) {
+  if (record.notified_content && record.notified_content->revision <= content.revision) record.notified_content.reset();
+  record.confirmed_at = now;
+  if (record.current_content && *record.current_content == content) return;
+  if (!record.current_content || !is_same_delivery(*record.current_content, content)) record.received_at = now;
+  if (record.current_content && record.current_content->id != content.id) {
+    record.previous_content = record.current_content;
+    if (record.watching_since != Timestamp{} || record.reports) mark_changed(record.address(), now);
+  }
+  record.current_content = intern(content);
+}
+
+void InstanceRegistry::Table::record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now) {
+  if (!record.notified_content || !is_same_delivery(*record.notified_content, content)) {
+    if (record.notified_content && !record.current_content) record.previous_content = record.notified_content;
+    record.notified_at = now;
+  }
+  record.notified_content = intern(content);
+}
+
+// `is_certain`: the record has the labels and the address with which the instance reads.
+void InstanceRegistry::Table::record_claimed_content(InstanceRecord& record, const view::PackedRelease& release,
+                                          const PollRequest& poll, bool is_certain, Timestamp now) {
+  const DeliveredContent content = resolve_content(release, record.identity);
+  if (content.revision > poll.known_revision) {
+    if (poll.kind != PollRequest::Kind::immediate) mark_changed(record.address(), now);
+    return;
+  }
+  const bool is_known = record.current_content && is_same_delivery(*record.current_content, content);
+  if (is_known || (!poll.is_notification && is_certain)) {
+    record.notified_content.reset();
+    return set_current_content(record, content, now);
+  }
+  record_notified(record, content, now);
+}
+
+void InstanceRegistry::Table::mark_changed(std::string_view address, Timestamp now) {
+  const auto it = changed.find(address);
+  (it != changed.end() ? it->second : changed[std::string(address)]) = now;
+}
+
+DeliveredContent resolve_content(const view::PackedRelease& release, const InstanceIdentity& instance) {
+  if (release.gray() == nullptr) {
+    return {.release_number = release.number(),
+            .revision = release.revision(),
+            .id = release.revision(),
+            .is_secret = release.secret() || release.has_encrypted_values()};
+  }
+  const ReleasePtr resolved = release.gray()->select_release(release.unpack(), instance);
+  return {.release_number = resolved->number,
+          .revision = resolved->revision,
+          .id = content_id(*resolved),
+          .gray_name = resolved->gray_name,
+          .is_secret = resolved->secret || resolved->revealed_copy != nullptr};
+}
+
+InstanceRegistry::InstanceRegistry(std::size_t max_records) : table_(std::make_unique<Table>(max_records)) {}
+
+InstanceRegistry::~InstanceRegistry() {
+  table_->idle.clear();
+  table_->owners.clear();
+  table_->entries.clear_and_dispose(std::default_delete<Entry>());
+}
+
+void InstanceRegistry::start(Timestamp now, bool has_served_before) {
+  const std::lock_guard lock(table_->mutex);
+  table_->started_at = now;
+  if (has_served_before) table_->warm_up_ends_at = now + kWarmUpPeriod;
+}
+
+Timestamp InstanceRegistry::started_at() const {
+  const std::lock_guard lock(table_->mutex);
+  return table_->started_at;
+}
+
+bool InstanceRegistry::is_warming_up(Timestamp now) const {
+  const std::lock_guard lock(table_->mutex);
+  // The first comparison is for a clock that was set back.
+  return now >= table_->started_at - kWarmUpPeriod && now < table_->warm_up_ends_at;
+}
+
+void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content, bool is_cold_read,
+                          RequestStamp now) {
+  std::string record_key = descriptor_record_key(address, descriptor);
+  const std::lock_guard lock(table_->mutex);
+  Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, now);
+  InstanceRecord& record = entry.record;
+  if (!is_cold_read) {
+    record_activity(record, now.time);
+  } else if (record.open_waits == 0) {
+    record_cold_read(record, now.time);
+  } else if (record.current_content && is_same_delivery(*record.current_content, content) &&
+             now.time - record.received_at >= std::chrono::seconds(1) && entry.redundant_reads != UINT8_MAX) {
+    ++entry.redundant_reads;
+  }
+  record.has_read = true;
+  table_->set_current_content(record, content, now.time);
+  if (descriptor.traits.poll_ip.empty() || record.watching_since != Timestamp{}) return;
+  InstanceDescriptor proxy{.instance_name = descriptor.traits.poll_ip,
+                       .owner = descriptor.owner,
+                       .quota_owner = descriptor.quota_owner,
+                       .traits = descriptor.traits,
+                       .shared_application = descriptor.shared_application};
+  proxy.traits.poll_ip.clear();
+  Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, now);
+  proxy_entry.record.is_proxy = true;
+  proxy_entry.marked_proxy_at = now.time;
+}
+
+InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release,
+                                         PollRequest poll, RequestStamp now) {
+  using Kind = PollRequest::Kind;
+  const bool exists = release != nullptr && !release->deleted();
+  const bool is_start = exists && poll.known_revision == 0;
+  const bool is_wait = poll.kind == Kind::subscription || (poll.kind == Kind::long_poll && !is_start);
+  std::string record_key = descriptor_record_key(release != nullptr ? release->address() : kAnyDirectory, descriptor);
+
+  const std::lock_guard lock(table_->mutex);
+  if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
+  Entry& entry = table_->touch(std::move(record_key), descriptor,
+                               is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, now);
+  InstanceRecord& record = entry.record;
+  if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = now.time;
+  record.backs_off_after_abort = descriptor.instance.visibility == InstanceIdentity::GrayVisibility::any;
+  if (is_start && !has_read_since_last_wait(record)) record_cold_read(record, now.time);
+  if (!is_start || is_wait) record_activity(record, now.time);
+  // A newer revision than that of this node is from a node that is ahead: it does not name the content here.
+  if (exists && !is_start && poll.known_revision <= now.revision) {
+    const bool is_certain = record.detail == RecordDetail::full || release->gray() == nullptr;
+    table_->record_claimed_content(record, *release, poll, is_certain, now.time);
+  }
+  if (is_wait) ++record.open_waits;
+  if (entry.handle_count++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
+  return {.entry = &entry, .is_wait = is_wait};
+}
+
+void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release, ReportedState report,
+                            Revision revision, const std::string& reason, RequestStamp now) {
+  std::string record_key = descriptor_record_key(release.address(), descriptor);
+  const std::lock_guard lock(table_->mutex);
+  InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, now).record;
+  record.last_alive_at = now.time;
+  InstanceReports reports = record.reports ? *record.reports : InstanceReports{};
+  // A report on an earlier content, which was overtaken.
+  if (revision != 0 && reports.has_revision && record.current_content && reports.content->revision == record.current_content->revision &&
+      revision < record.current_content->revision)
+    return;
+
+  // After a restart of the nodes, a repeated report may be all that they learn of an instance.
+  const DeliveredContent current = resolve_content(release, record.identity);
+  if (revision == current.revision) table_->set_current_content(record, current, now.time);
+  DeliveredContentPtr content;
+  for (const DeliveredContentPtr& existing : {record.previous_content, reports.refused, record.notified_content, record.current_content}) {
+    if (existing && existing->revision == (revision != 0 ? revision : current.revision)) content = existing;
+  }
+  // Without a revision it is about the content that was read here, or about one that was read at another node.
+  const bool is_unsure =
+      revision == 0 && (record.detail != RecordDetail::full ? release.gray() != nullptr : record.current_content && !content);
+  if (!content || is_unsure)
+    content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
+
+  if (report == ReportedState::applied) reports.applied = content;
+  if (report == ReportedState::refused) {
+    if (reports.last_state != ReportedState::refused || reports.refused->revision != content->revision) {
+      reports.refused_at = now.time;
+      table_->mark_changed(record.address(), now.time);
+    }
+    reports.refused = content;
+    reports.refusal_reason = reason;
+  }
+  reports.last_state = report;
+  reports.reported_at = now.time;
+  reports.has_revision = revision != 0;
+  reports.content = std::move(content);
+  record.reports = std::make_shared<const InstanceReports>(std::move(reports));
+}
+
+std::string_view InstanceRegistry::config_address(Handle handle) {
+  return handle.entry->record.address();  // the position never changes
+}
+
+void InstanceRegistry::record_delivery(Handle handle, const view::PackedRelease& release, Timestamp now) {
+  const std::lock_guard lock(table_->mutex);
+  InstanceRecord& record = handle.entry->record;
+  record.has_read = true;
+  table_->set_current_content(record, resolve_content(release, record.identity), now);
+}
+
+void InstanceRegistry::record_notification(Handle handle, const view::PackedRelease& release, Timestamp now) {
+  const std::lock_guard lock(table_->mutex);
+  InstanceRecord& record = handle.entry->record;
+  const DeliveredContent content = resolve_content(release, record.identity);
+  if (!record.current_content || !is_same_delivery(*record.current_content, content)) table_->record_notified(record, content, now);
+}
+
+std::optional<Timestamp> InstanceRegistry::unread_since(Handle handle, bool include_first) const {
+  const std::lock_guard lock(table_->mutex);
+  const InstanceRecord& record = handle.entry->record;
+  if (!record.notified_content || !(include_first || record.current_content || record.previous_content)) return std::nullopt;
+  return record.notified_at;
+}
+
+std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, const view::PackedRelease& release, Timestamp now) {
+  if (release.gray() == nullptr) return std::nullopt;
+  const std::lock_guard lock(table_->mutex);
+  const InstanceRecord& record = handle.entry->record;
+  if (!release.gray()->is_initial_canary(record.identity)) return std::nullopt;
+  if (handle.entry->canary) return handle.entry->canary->since;
+  const DeliveredContent content = resolve_content(release, record.identity);
+  const auto matches = [&](const DeliveredContentPtr& existing) { return existing && is_same_delivery(*existing, content); };
+  const Timestamp since = matches(record.current_content) ? record.received_at : matches(record.notified_content) ? record.notified_at : now;
+  const auto directory_entry = table_->entries.find(make_record_key(kAnyDirectory, record.instance_name(), record.owner()));
+  if (directory_entry != table_->entries.end())
+    directory_entry->canary = std::make_unique<Entry::Canary>(std::string(record.address()), since);
+  return since;
+}
+
+std::string InstanceRegistry::canary_config(Handle handle) const {
+  const std::lock_guard lock(table_->mutex);
+  return handle.entry->canary ? handle.entry->canary->address : std::string();
+}
+
+void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_changed, Timestamp now) {
+  constexpr std::uint8_t kRedundantReadThreshold = 2;
+  Entry& entry = *handle.entry;
+  InstanceRecord& record = entry.record;
+  const std::lock_guard lock(table_->mutex);
+  if (handle.is_wait) {
+    record.last_alive_at = now;
+    if (has_changed) table_->mark_changed(record.address(), now);
+    if (--record.open_waits == 0) {
+      record.active_periods.back().end = now;
+      record.active_periods.back().aborted = aborted && entry.redundant_reads < kRedundantReadThreshold;
+      entry.redundant_reads = 0;
+      if (aborted) abort_count_.fetch_add(1, std::memory_order_relaxed);
+    }
+  }
+  table_->mark_seen(entry, now);
+  if (--entry.handle_count != 0) return;
+  if (entry.owner != nullptr) return table_->idle.push_back(entry);
+  --table_->evicted;
+  const std::unique_ptr<Entry> evicted(&entry);
+}
+
+std::string InstanceRegistry::visit(std::string_view prefix, std::string_view after, const Scopes& scopes, Timestamp now,
+                             const Visitor& visitor) const {
+  constexpr int kStepsUnderLock = 256;
+  const bool wants_directories = prefix.starts_with(kAnyDirectory);
+  std::string from = std::max(std::string(prefix), std::string(after) + '\0');
+  for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
+    const std::lock_guard lock(table_->mutex);
+    auto it = table_->entries.lower_bound(from);
+    for (int step = 0;; ++step) {
+      if (it == table_->entries.end() || !it->record.record_key.starts_with(prefix)) return "";
+      if (step == kStepsUnderLock) break;
+      const InstanceRecord& record = it->record;
+      if (record.address() == kAnyDirectory && !wants_directories) return "";
+      if (const AddressParts scope = split_address(record.address()); !is_in_scopes(scopes, scope.environment, scope.application)) {
+        if (wants_directories) return "";
+        it = table_->entries.upper_bound(std::string(application_prefix(record.address())) + "/\xff");  // skips the application
+        continue;
+      }
+      // The readers that its waits belong to are forgotten, so it must stand for them.
+      if (record.is_proxy && it->marked_proxy_at < now - kIdleTtl) it->record.is_proxy = false;
+      if ((it->handle_count != 0 || record.last_seen_at >= now - kIdleTtl) && !visitor(record)) return record.record_key;
+      ++it;
+    }
+    from = it->record.record_key;
+  }
+}
+
+std::vector<std::string> InstanceRegistry::changed_configs(Timestamp now) const {
+  std::vector<std::string> addresses;
+  const std::lock_guard lock(table_->mutex);
+  std::erase_if(table_->changed, [&](const auto& item) { return item.second < now - kChangeWindow; });
+  for (const auto& [address, time] : table_->changed)
+    addresses.push_back(address);
+  return addresses;
+}
+
+std::vector<std::string_view> InstanceRegistry::detect_parsers(std::string_view environment, std::string_view application,
+                                                 Timestamp now) const {
+  std::vector<std::string_view> result;
+  const std::lock_guard lock(table_->mutex);
+  const auto scope = table_->runtimes.find(fmt::format("{}/{}", environment, application));
+  if (scope == table_->runtimes.end()) return result;
+  for (const auto& [runtime, seen] : scope->second) {
+    if (seen < now - kIdleTtl) continue;
+    const auto parsers = default_parsers(runtime);
+    if (parsers.empty()) return {};
+    result.insert(result.end(), parsers.begin(), parsers.end());
+  }
+  return result;
+}
+
+}  // namespace cc::service

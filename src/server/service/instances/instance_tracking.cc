@@ -1,0 +1,283 @@
+#include "server/service/instances/instance_tracking.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/container/small_vector.hpp>
+
+#include "base/system/ip_address.h"
+#include "base/text/text.h"
+#include "model/name_mappings.h"
+#include "server/identity/ip_address.h"
+#include "server/service/reads/readable_configs.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// Limits of the work for one request.
+constexpr std::size_t kMaxConfigsPerWait = 1000, kMaxDirectoriesPerWait = 100;
+
+std::string credential_application(const identity::Caller& caller) {
+  if (caller.kind != identity::Caller::Kind::access_key || caller.grants.empty()) return {};
+  // The grant for the shared application is the last one.
+  const std::string& application = caller.grants.front().scope.application;
+  const auto matches = [&](const identity::CallerPtr& key_caller) {
+    return key_caller->grants.front().scope.application == application;
+  };
+  return std::ranges::all_of(caller.key_callers, matches) ? application : std::string();
+}
+
+// Without those that the key has, so that the records of an instance can share their traits.
+RequestedNames keep_mapped_names(const NameMappings& mappings, RequestedNames names) {
+  const auto clear_unmapped = [&](MappingKind kind, std::string& name) {
+    if (mappings.resolve(kind, name) == name) name = {};
+  };
+  if (names.group.empty()) return names;
+  if (names.tenant.empty()) names.tenant = kNacosPublicNamespace;
+  clear_unmapped(MappingKind::nacos_namespace, names.tenant);
+  if (!mappings.has_group_patterns(names.group)) clear_unmapped(MappingKind::nacos_group, names.group);
+  clear_unmapped(MappingKind::nacos_data_id, names.data_id);
+  return names;
+}
+
+InstanceDescriptor make_instance_descriptor(const ServiceContext& services, const Requester& requester) {
+  constexpr std::size_t kMaxName = 200;
+  const IpAddress& instance_ip = requester.instance.ip;
+  const bool is_named = !requester.instance_name.empty() && !parse_ip(requester.instance_name);
+  const bool is_anonymous = requester.caller.kind == identity::Caller::Kind::anonymous;
+  InstanceDescriptor descriptor{
+      .instance_name = is_named             ? std::string(requester.instance_name.substr(0, kMaxName))
+                : instance_ip != IpAddress{} ? cc::to_string(instance_ip)
+                                     : std::string(requester.client_ip),
+      .owner = is_anonymous ? "network " + identity::client_network(requester.client_ip) : requester.caller.name,
+      .quota_owner = requester.caller.owner(requester.client_ip),
+      .has_name = !requester.instance_name.empty(),
+      .traits = {.protocol = std::string(requester.protocol),
+                 .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
+                 .is_anonymous = is_anonymous,
+                 .reads_directories = requester.reads_directories,
+                 .requested_names = keep_mapped_names(*services.mappings, requester.requested_names)},
+      .instance = requester.instance};
+  descriptor.traits.application = requester.instance.application;
+  descriptor.traits.access_key_application = credential_application(requester.caller);
+  if (!requester.instance.application.empty() && requester.caller.sole_application().empty())
+    descriptor.shared_application = services.user_directory->policy().shared_application;
+  if (requester.polls_without_ip && requester.instance_name.empty()) {
+    if (const auto connection = parse_ip(requester.client_ip); connection && *connection != instance_ip)
+      descriptor.traits.poll_ip = cc::to_string(*connection);
+  }
+  return descriptor;
+}
+
+// Evidence counts only from a caller who gets the content.
+bool counts_as_instance(const Requester& requester, const view::PackedRelease& release, bool waits) {
+  if (!can_read_content(requester.caller, release)) return false;
+  if (!requester.maybe_tool) return true;
+  const AddressParts parts = split_address(release.address());
+  return requester.caller.kind != identity::Caller::Kind::user &&
+         (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
+}
+
+RequestStamp request_stamp(const ServiceContext& services) {
+  return {.time = services.clock.wall_time(), .revision = services.view.revision()};
+}
+
+// The output of a program: line breaks become blanks, and other control characters become visible.
+std::string sanitize_reason(std::string_view reason) {
+  constexpr std::size_t kMax = contract::InstanceReport::kMaxReasonBytes;
+  std::string line(trim(reason).substr(0, 2 * kMax));
+  std::ranges::replace_if(line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  return escape_unprintable(line, kMax);
+}
+
+}  // namespace
+
+void assign_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested) {
+  if (const std::string_view key_application = caller.sole_application(); !key_application.empty()) {
+    instance.application = key_application;
+  } else if (!requested.empty() && requested != caller.shared_application && validate_name(requested, "application")) {
+    instance.application = requested;
+  }
+}
+
+bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
+  const AddressParts parts = split_address(release.address());
+  return caller.has_permission(Permission::read, parts.environment, parts.application) &&
+         (!release.secret() ||
+          (caller.kind != identity::Caller::Kind::anonymous && can_reveal(caller, ConfigAddress::from_parts(parts))));
+}
+
+void record_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read) {
+  const view::PackedRelease* const published = services.view.find_packed(release.address_text);
+  if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false)) return;
+  DeliveredContent content = resolve_content(*published, requester.instance);
+  if (content.revision != release.revision || published->deleted()) {  // it has changed since the request began
+    content = {.release_number = release.number,
+               .revision = release.revision,
+               .id = content_id(release),
+               .gray_name = release.gray_name,
+               .is_secret = release.secret || release.revealed_copy != nullptr || release.is_revealed};
+  }
+  services.instances->record_read(make_instance_descriptor(services, requester), release.address_text, content, is_cold_read,
+                               request_stamp(services));
+}
+
+void record_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read) {
+  if (services.instances == nullptr || addresses.empty()) return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  for (const std::string& address : addresses) {
+    const view::PackedRelease* const published = services.view.find_packed(address);
+    if (published == nullptr || published->deleted() || !counts_as_instance(requester, *published, false)) continue;
+    services.instances->record_read(descriptor, address, resolve_content(*published, requester.instance), is_cold_read,
+                                 request_stamp(services));
+  }
+}
+
+std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
+                                           std::string_view prefix) {
+  const auto releases =
+      list_readable_configs(services.view, caller, prefix, "", kMaxConfigsPerDirectory + 1, view::TombstonePolicy::omit);
+  std::vector<std::string> addresses;
+  if (releases.size() > kMaxConfigsPerDirectory) return addresses;
+  addresses.reserve(releases.size());
+  for (const view::PackedReleasePtr& release : releases)
+    addresses.emplace_back(release->address());
+  return addresses;
+}
+
+// --- waits ---
+
+struct InstanceWait::State {
+  explicit State(ServiceContext& service_context) : services(service_context), start_revision(service_context.view.revision()) {}
+  State(const State&) = delete;
+  State& operator=(const State&) = delete;
+  ~State() {
+    const Timestamp now = services.clock.wall_time();
+    const bool aborted = is_pending && !services.stopping;
+    // It does not use the view then: when the node ends, that may be on another thread.
+    const bool may_have_changed = !is_pending && !services.stopping && services.view.revision() != start_revision;
+    for (const InstanceRegistry::Handle handle : handles) {
+      const view::PackedRelease* const release =
+          may_have_changed ? services.view.find_packed(InstanceRegistry::config_address(handle)) : nullptr;
+      services.instances->release_handle(handle, aborted, release != nullptr && release->last_change_revision() > start_revision, now);
+    }
+  }
+
+  ServiceContext& services;
+  const Revision start_revision;
+  boost::container::small_vector<InstanceRegistry::Handle, 1> handles;
+  bool is_pending = false;
+};
+
+InstanceWait::InstanceWait() = default;
+InstanceWait::~InstanceWait() = default;
+InstanceWait::InstanceWait(InstanceWait&&) noexcept = default;
+InstanceWait& InstanceWait::operator=(InstanceWait&&) noexcept = default;
+
+void InstanceWait::acquire(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
+                        PollRequest poll) {
+  if (!state_) state_ = std::make_unique<State>(services);
+  auto& handles = state_->handles;
+  if (handles.size() >= kMaxConfigsPerWait) return;
+  if (handles.size() == handles.capacity()) handles.reserve(2 * handles.size());  // so that no hold is lost without memory
+  const InstanceRegistry::Handle handle = services.instances->record_poll(descriptor, release, poll, request_stamp(services));
+  if (handle.entry != nullptr) handles.push_back(handle);
+}
+
+void InstanceWait::add(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll) {
+  const view::PackedRelease* const release = services.view.find_packed(address);
+  if (services.instances != nullptr && release != nullptr &&
+      counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
+    acquire(services, make_instance_descriptor(services, requester), release, poll);
+}
+
+void InstanceWait::add(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
+                       PollRequest::Kind kind) {
+  if (services.instances == nullptr || (requester.maybe_tool && requester.caller.kind == identity::Caller::Kind::user))
+    return;
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  const auto add_config = [&](std::string_view address, Revision after) {
+    const view::PackedRelease* const release = services.view.find_packed(address);
+    if (release != nullptr && counts_as_instance(requester, *release, kind != PollRequest::Kind::immediate))
+      acquire(services, descriptor, release, {.kind = kind, .known_revision = after});
+  };
+  if (requester.reads_directories) acquire(services, descriptor, nullptr, {.kind = kind});
+  std::size_t directories = 0;
+  for (const view::WatchKey& watch_key : watch_keys) {
+    if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
+    if (!watch_key.is_prefix) {
+      add_config(watch_key.address, watch_key.after_revision);
+    } else if (++directories <= kMaxDirectoriesPerWait) {
+      for (const std::string& address : list_tracked_configs(services, requester.caller, watch_key.address))
+        add_config(address, watch_key.after_revision);
+    }
+  }
+}
+
+void InstanceWait::set_pending(bool is_pending) {
+  if (state_) state_->is_pending = is_pending;
+}
+
+void InstanceWait::record_event(std::string_view address,
+                        void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp)) {
+  if (!state_) return;
+  ServiceContext& services = state_->services;
+  const view::PackedRelease* const release = services.view.find_packed(address);
+  const auto it = std::ranges::find(state_->handles, address, &InstanceRegistry::config_address);
+  if (release != nullptr && !release->deleted() && it != state_->handles.end())
+    (services.instances->*method)(*it, *release, services.clock.wall_time());
+}
+
+void InstanceWait::record_delivery(std::string_view address) {
+  record_event(address, &InstanceRegistry::record_delivery);
+}
+
+void InstanceWait::record_notification(std::string_view address) {
+  record_event(address, &InstanceRegistry::record_notification);
+}
+
+std::optional<Timestamp> InstanceWait::unread_since(bool include_first) const {
+  std::optional<Timestamp> latest;
+  if (!state_) return latest;
+  for (const InstanceRegistry::Handle handle : state_->handles)
+    latest = std::max(latest, state_->services.instances->unread_since(handle, include_first));
+  return latest;
+}
+
+std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
+  if (!state_) return std::nullopt;
+  const ServiceContext& services = state_->services;
+  const Timestamp now = services.clock.wall_time();
+  std::optional<Timestamp> latest;
+  for (const InstanceRegistry::Handle handle : state_->handles) {
+    const std::string_view address = InstanceRegistry::config_address(handle);
+    const view::PackedRelease* const release =
+        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config(handle)) : services.view.find_packed(address);
+    if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
+  }
+  if (!latest) return std::nullopt;
+  // So an instance that has ended seems to live at most a quarter longer than it did.
+  return std::max<std::chrono::milliseconds>(std::chrono::seconds(1), (now - *latest) / 4);
+}
+
+// --- reports ---
+
+Result<> report_instance(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                         const contract::InstanceReport& report) {
+  for (const contract::ReportedConfig& config : report.configs) {
+    TRY(const ConfigAddress address, ConfigAddress::parse(config.address));
+    TRYV(ctx.caller->require_permission(Permission::read, address.environment, address.application));
+  }
+  if (services.instances == nullptr) return {};
+  const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
+  const std::string reason = sanitize_reason(report.reason);
+  for (const contract::ReportedConfig& config : report.configs) {
+    const view::PackedRelease* const release = services.view.find_packed(config.address);
+    if (release == nullptr || release->deleted() || !can_read_content(*ctx.caller, *release)) continue;
+    services.instances->record_report(descriptor, *release, report.state, config.revision, reason, request_stamp(services));
+  }
+  return {};
+}
+
+}  // namespace cc::service

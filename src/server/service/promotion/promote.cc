@@ -1,0 +1,238 @@
+#include "server/service/promotion/promote.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/promotion/environment_keys.h"
+#include "server/service/configs/errors.h"
+#include "server/service/promotion/newer_changes.h"
+#include "server/service/promotion/promotion_planner.h"
+#include "server/service/promotion/promotion_selection.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& request) {
+  if (from.parts.environment == request.to) {
+    return fail(errors::PromotionToSameEnvironment{.environment = request.to});
+  }
+  for (const auto* patterns : {&request.keys, &request.overwrite_keys, &request.keep_keys})
+    TRYV(validate_key_patterns(*patterns));
+  for (const auto& [key, value] : request.values) {
+    if (value && find_invalid_utf8(*value) != std::string_view::npos)
+      return fail(errors::PromotionValueNotUtf8{.key = key});
+  }
+  return {};
+}
+
+log::Command make_promote_command(const ServiceContext& services, const PromotionRequest& request,
+                         const std::vector<PlannedContent>& contents) {
+  log::Command command;
+  log::PromoteConfigs& payload = *command.mutable_promote_configs();
+  for (const PlannedContent& planned : contents) {
+    log::PromoteConfigs::Item& item = *payload.add_configs();
+    log::SaveDraft& draft = *item.mutable_draft();
+    to_proto(planned.target, *draft.mutable_address());
+    draft.set_format(std::string(to_string(planned.format)));
+    set_command_content(services.keyring.get(), planned.target, planned.content, md5_hex(planned.content), draft);
+    draft.set_base_release(planned.base_release);
+    if (!request.force) to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
+    item.set_source_environment(planned.source.to_string());
+    item.set_source_release(planned.source_release);
+    item.set_secret(planned.secret);
+  }
+  return command;
+}
+
+// Of the releases and patterns that a promotion is computed from. Contents are left out, because they may be secret.
+std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentKeys>& keys) {
+  std::string inputs;
+  for (const PromotedConfig& config : promotion.configs) {
+    inputs += fmt::format("{} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
+                          config.target_release.value_or(0), config.result == PromotionOutcome::hidden,
+                          fmt::join(application_key_patterns(keys, config.address.application), "\n"));
+  }
+  return md5_hex(inputs);
+}
+
+Result<> check_complete(const PromotionResult& promotion, const PromotionRequest& request) {
+  if (promotion.missing.empty()) return {};
+  const contract::MissingValue& first = promotion.missing.front();
+  return fail(
+      errors::PromotionValuesMissing{
+          .count = promotion.missing.size(), .environment = request.to, .key = first.key, .config = first.config},
+      boost::json::serialize(boost::json::object{{"missing", contract::to_json(promotion.missing)}}));
+}
+
+Result<> check_foreign_drafts(const RequestContext& ctx, const PromotionResult& promotion) {
+  for (const PromotedConfig& config : promotion.configs) {
+    if (!config.draft || ctx.caller->matches_actor(config.draft->author) || !config.has_changes()) continue;
+    const std::string time = format_time(config.draft->time);
+    return fail(
+        errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.address.to_string(), .time = time},
+        boost::json::serialize(boost::json::object{{"key", config.address.to_string()},
+                                                   {"revision", config.draft->revision},
+                                                   {"author", config.draft->author},
+                                                   {"time", time}}));
+  }
+  return {};
+}
+
+// Errors that the caller can correct. A dry run returns them together with the promotion.
+Result<> check_ready(const RequestContext& ctx, const PromotionResult& promotion, const PromotionRequest& request) {
+  TRYV(check_complete(promotion, request));
+  return request.force ? Result<>() : check_foreign_drafts(ctx, promotion);
+}
+
+Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request, PromotionResult& promotion) {
+  if (promotion.contents.empty()) co_return Result<>{};
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion.contents));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
+  if (ctx.dry_run) co_return Result<>{};
+  promotion.saved = true;
+  promotion.replayed = outcome->is_duplicate();
+  promotion.revision = outcome->revision();
+  co_return Result<>{};
+}
+
+// --- change requests ---
+
+// The change request with the promoted configs: with their drafts, or before these are saved with their contents. It is
+// sorted, so that the next promotion of the same contents does not change it.
+ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest& options, const PromotionResult& promotion) {
+  ChangeRequestUpdate change{.number = options.number, .title = options.edit.title, .description = options.edit.description};
+  change.reviewers = options.edit.reviewers;
+  if (options.edit.configs) change.configs = *options.edit.configs;
+  if (options.if_match) change.expected = ExpectedRevision(*options.if_match);
+  for (const PlannedContent& planned : promotion.contents) {
+    ChangeRequestItem config{.address = planned.target};
+    if (promotion.saved) {
+      config.draft_revision = promotion.revision;
+    } else {
+      config.content = planned.content;
+      config.format = planned.format;
+      config.allow_empty = true;
+      if (planned.secret) config.secret = true;
+    }
+    change.configs.push_back(std::move(config));
+  }
+  std::ranges::sort(change.configs, {}, &ChangeRequestItem::address);
+  return change;
+}
+
+// Returns the error that the change request would cause.
+Task<Result<>> check_change_request(ServiceContext& services, RequestContext ctx, const contract::PromotionChangeRequest& options,
+                                    const PromotionResult& promotion) {
+  ChangeRequestUpdate change = make_promotion_update(options, promotion);
+  if (change.configs.empty()) co_return Result<>{};
+  ctx.dry_run = true;
+  ctx.idempotency_key.clear();
+  change.expected.reset();  // a repeated request has changed the contents already
+  CO_TRYV(co_await put_change_request(services, ctx, std::move(change)));
+  co_return Result<>{};
+}
+
+Task<Result<>> open_change_request(ServiceContext& services, RequestContext ctx, const contract::PromotionChangeRequest& options,
+                                   PromotionResult& promotion) {
+  ChangeRequestUpdate change = make_promotion_update(options, promotion);
+  if (change.configs.empty()) co_return Result<>{};
+  // The drafts were the first command of this request.
+  if (!ctx.idempotency_key.empty()) ctx.idempotency_key += "-change-request";
+  const auto result = co_await put_change_request(services, ctx, std::move(change));
+  if (!result) {
+    Error error = result.error();
+    if (promotion.saved) error = std::move(error).with_advice(errors::PromotionDraftsSaved{});
+    co_return fail(std::move(error));
+  }
+  CO_TRY(promotion.change_request, co_await read_change_request(services, ctx, result->number));
+  if (!promotion.saved) promotion.replayed = result->replayed;
+  co_return Result<>{};
+}
+
+}  // namespace
+
+Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request) {
+  CO_TRY(const PromotionScope from, parse_promotion_scope(request.from, services.limits));
+  CO_TRYV(validate_name(request.to, "environment", services.limits.max_name_bytes));
+  const std::string target = replace_environment(request.to, from.prefix);
+  const std::string& application = from.parts.application;
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, from.prefix, from.parts.environment,
+                    application));
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, target, request.to, application));
+  // A team that owns shared configs may promote only those.
+  const bool is_per_config = !application.empty() && !ctx.caller->has_permission(Permission::edit_draft, request.to, application) &&
+                           ctx.caller->has_permission_anywhere(Permission::edit_draft, request.to, application);
+  if (!is_per_config) {
+    CO_TRYV(
+        authorize(services, ctx, Permission::edit_draft, AuditAction::config_promote, target, request.to, application));
+  }
+  CO_TRYV(validate_promotion(from, request));
+  CO_TRY(PromotionTargetState target_state, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return load_target_state(queries, from, request.to);
+         }));
+  CO_TRY(auto jobs, select_promotion_jobs(services, ctx, from, request));
+  for (const auto& [name, planned] : jobs) {
+    if (is_per_config)
+      CO_TRYV(authorize(services, ctx, Permission::edit_draft, AuditAction::config_promote, planned.target_address));
+  }
+  PromotionResult promotion;
+  promotion.revision = services.view.revision();
+  CO_TRYV(
+      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+        const state::Queries queries = services.queries.with_deadline(deadline);
+        PromotionPlanner planner(ctx, request, keyring.get(), services.limits, deadline);
+        for (auto& [key, job] : jobs) {
+          if (const auto draft = target_state.drafts.find(key); draft != target_state.drafts.end()) {
+            job.draft = draft->second;
+            job.is_own_draft = ctx.caller->matches_actor(draft->second.author);
+          }
+          if (job.is_own_draft && job.source) TRYV(read_own_draft(ctx, queries, keyring.get(), job));
+          planner.set_environment_patterns(application_key_patterns(target_state.environment_keys, job.target_address.application));
+          TRYV(planner.plan(job, promotion));
+        }
+        promotion.fingerprint = promotion_fingerprint(promotion, target_state.environment_keys);
+        if (!request.fingerprint.empty() && request.fingerprint != promotion.fingerprint)
+          return fail(errors::PromotionPreviewOutdated{});
+        TRYV(planner.check_all_keys_matched());
+        const HistorySource history(*ctx.caller, queries, nullptr, keyring.get(), deadline);
+        std::uint64_t budget = services.limits.max_transfer_bytes;
+        for (PromotedConfig& config : promotion.configs)
+          mark_newer_target_changes(ctx, history, jobs.at(config.address.to_string()), config, budget);
+        return {};
+      }));
+  co_return promotion;
+}
+
+Task<Result<PromotionResult>> promote(ServiceContext& services, const RequestContext& ctx, PromotionRequest request) {
+  CO_TRY(PromotionResult promotion, co_await plan_promotion(services, ctx, request));
+  const auto ready = check_ready(ctx, promotion, request);
+  if (!ready && ctx.dry_run) {
+    promotion.rejection = ready.error();
+    co_return promotion;
+  }
+  CO_TRYV(ready);
+  if (request.change_request) CO_TRYV(co_await check_change_request(services, ctx, *request.change_request, promotion));
+  CO_TRYV(co_await save_drafts(services, ctx, request, promotion));
+  if (request.change_request && !ctx.dry_run)
+    CO_TRYV(co_await open_change_request(services, ctx, *request.change_request, promotion));
+  co_return promotion;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,360 @@
+#include "server/service/promotion/promotion_planner.h"
+
+#include <algorithm>
+#include <map>
+#include <span>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "documents/diff/diff.h"
+#include "documents/formats/format.h"
+#include "documents/diff/key_diff.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/keys/value_kind.h"
+#include "model/errors.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/configs/errors.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_access.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/encryption/inline_values.h"
+
+namespace cc::service {
+namespace {
+
+// Whether the key, or a list that contains it, is one of `keys`.
+bool contains_key_or_parent(const std::set<std::string>& keys, const std::string& key) {
+  const std::string document = key.substr(std::min(key.rfind(" (document "), key.size()));
+  return keys.contains(key) || std::ranges::any_of(find_list_indexes(key), [&](std::size_t offset) {
+           return keys.contains(key.substr(0, offset) + document);
+         });
+}
+
+std::string strip_document_suffix(const std::string& key) {
+  return key.substr(0, key.rfind(" (document "));
+}
+
+// "host" for "[[shop/]default/]redis.yaml:host", if this is that config. Other texts are returned as they
+// are.
+std::string strip_config_prefix(const ConfigAddress& config, const std::string& text) {
+  for (const std::string& prefix : {config.name + ":", config.cluster + "/" + config.name + ":",
+                                    config.application + "/" + config.cluster + "/" + config.name + ":"})
+    if (text.starts_with(prefix)) return text.substr(prefix.size());
+  return text;
+}
+
+KeyPatterns config_patterns(const ConfigAddress& config, std::vector<std::string> patterns) {
+  for (std::string& text : patterns)
+    text = strip_config_prefix(config, text);
+  return KeyPatterns(patterns);
+}
+
+// The patterns for each document that one of them names, as "db.url (document 2)" does.
+std::map<std::string, KeyPatterns> patterns_by_document(const ConfigAddress& config,
+                                                             const std::vector<std::string>& patterns) {
+  std::map<std::string, KeyPatterns> by_document;
+  for (const std::string& entry : patterns) {
+    const std::string suffix = entry.substr(strip_document_suffix(entry).size());
+    if (suffix.empty() || by_document.contains(suffix)) continue;
+    std::vector<std::string> document_patterns = patterns;
+    for (std::string& text : document_patterns)
+      if (text.ends_with(suffix)) text = strip_document_suffix(text);
+    by_document.emplace(suffix, config_patterns(config, std::move(document_patterns)));
+  }
+  return by_document;
+}
+
+bool is_secret_value(std::string_view key, std::string_view value) {
+  return encryption::has_encrypted_values(value) || classify_value(key, value) == ValueKind::secret;
+}
+
+// The rows of diff_keys(), without secrets. A secret text and a key file are one value, as is any text with
+// `is_one_value`.
+Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& config, Format old_format,
+                                                         std::string_view before, Format new_format,
+                                                         std::string_view after, bool is_one_value,
+                                                         const KeyPatterns& specific, const Deadline& deadline) {
+  std::vector<contract::PromotedKey> rows;
+  if (before == after && old_format == new_format) return rows;
+  const std::string& name = config.address.name;
+  if (!(can_flatten(old_format) && can_flatten(new_format)) &&
+      (is_one_value || config.secret || is_credential_file(name, before) || is_credential_file(name, after))) {
+    rows.push_back({name, std::string(kMask), std::string(kMask)});
+    return rows;
+  }
+  const PromotionRules rules{.environment_specific_keys = specific, .source_environment = config.source_address.environment, .target_environment = config.address.environment};
+  auto changed = diff_keys(old_format, before, new_format, after, deadline, kMask, rules.name_normalizer());
+  if (!changed) return fail(errors::PromotionTimeout{});
+  for (ChangedKey& row : *changed) {
+    const bool moved = row.kind == ChangedKey::Kind::moved;
+    for (std::optional<std::string>* value : {&row.before, &row.after})
+      if (*value && config.secret && !moved) *value = std::string(kMask);
+    if (config.secret) row.item_name.clear();
+    rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item_name = row.item_name, .moved = moved});
+  }
+  return rows;
+}
+
+}  // namespace
+
+Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
+                        PromotionJob& job) {
+  auto draft = queries.get_draft(job.target_address);
+  if (!draft && draft.error().code == Code::not_found) {  // the draft was discarded in the meantime
+    job.draft.reset();
+    job.is_own_draft = false;
+    return {};
+  }
+  TRYV(draft);
+  TRY(job.draft, reveal_draft(keyring, ctx, *std::move(draft), job.policy.secret));
+  return {};
+}
+
+Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promotion) {
+  if (deadline_.is_expired()) {
+    return fail(errors::PromotionTimeout{});
+  }
+  PromotedConfig config{.source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
+  if (job.draft) config.draft = contract::TargetDraft{job.draft->author, job.draft->revision, job.draft->time};
+  const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
+  if (target) config.target_release = target->number;
+  if (!job.source) {
+    config.result = PromotionOutcome::target_only;
+    promotion.configs.push_back(std::move(config));
+    return {};
+  }
+  const ReleasePtr source = job.source->unpack();
+  config.source_release = source->number;
+  config.secret = config.secret || source->secret;
+  if (!selected_keys_.empty() && !can_flatten(source->format)) return {};
+  const bool is_hidden = is_hidden_from_caller(ctx_, *source) || (job.is_secret_in_target() && !job.can_reveal_target);
+  // With access to the values of the source only, the caller could compare guesses with the values of the target.
+  const bool hides_values = !is_hidden && keyring_ != nullptr && !(job.can_reveal_source && job.can_reveal_target) &&
+                            encryption::has_encrypted_values(reveal_content(ctx_, *source));
+  if (is_hidden || (hides_values && !can_flatten(source->format))) {
+    config.result = PromotionOutcome::hidden;
+    promotion.configs.push_back(std::move(config));
+    has_hidden_ = true;
+    return {};
+  }
+  // Only now: whether a hidden config has a selected key must not change the response.
+  if (!selected_keys_.empty() && !has_selected_key(*source, target)) return {};
+  auto planned = plan_text(job, *source, target, hides_values, config, promotion);
+  if (!planned) return fail(std::move(planned).error().with_context(job.target_address.to_string()));
+  if (*planned) TRYV(compare_with_target(target, **planned, config));
+  if (config.result != PromotionOutcome::unchanged && !source->encrypted_data_key.empty())
+    return fail(errors::DataKeyWouldBeLost{.key = source->address_text});
+  if (config.result != PromotionOutcome::unchanged && config.missing.empty())
+    promotion.contents.push_back(**std::move(planned));
+  promotion.configs.push_back(std::move(config));
+  return {};
+}
+
+Result<> PromotionPlanner::check_all_keys_matched() const {
+  for (std::size_t i = 0; i < request_.keys.size(); ++i) {
+    if (matched_keys_.contains(i) || request_.keys[i].starts_with('!')) continue;
+    const std::string& key = request_.keys[i];
+    if (has_hidden_) {
+      return fail(errors::PromotionKeyNotVisible{.key = key});
+    }
+    if (key.contains('*')) return fail(errors::PromotionKeyNotFound{.key = key});
+    return fail(errors::PromotionKeyIsPrefix{.key = key, .pattern = key + ".*"});
+  }
+  for (const std::string& key : request_.keep_keys) {
+    if (matched_keep_patterns_.contains(key) || key.starts_with('!')) continue;
+    if (!key.ends_with(']')) return fail(errors::PromotionKeyNotFound{.key = key});
+    return fail(errors::PromotionCannotKeepItem{.key = key, .list = key.substr(0, key.rfind('['))});
+  }
+  for (const auto& [key, unused] : request_.values) {
+    if (!used_values_.contains(key)) return fail(errors::PromotionValueUnused{.key = key});
+  }
+  return {};
+}
+
+bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr& target) {
+  bool any = false;
+  for (const Release* release : {&source, target.get()}) {
+    if (release == nullptr || !can_flatten(release->format)) continue;
+    const auto documents = flatten(release->format, reveal_content(ctx_, *release));
+    if (!documents) continue;
+    for (const FlatDocument& document : *documents) {
+      for (const FlatKey& entry : document.keys) {
+        if (!selected_keys_.matches_key_or_list(entry.key)) continue;
+        any = true;
+        for (std::size_t i = 0; i < request_.keys.size(); ++i)
+          if (!matched_keys_.contains(i) && KeyPatterns(std::span(&request_.keys[i], 1)).matches_key_or_list(entry.key))
+            matched_keys_.insert(i);
+      }
+    }
+  }
+  return any;
+}
+
+Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
+                                                                      const ReleasePtr& target) const {
+  TargetText text;
+  if (target) text = {.content = reveal_content(ctx_, *target), .format = target->format, .base = target->number};
+  if (!job.draft || !job.is_own_draft) return text;
+  if (auto valid = check_format(job.draft->format, job.draft->content); !valid) {
+    if (request_.force) return text;
+    return fail(errors::PromotionOwnDraftInvalid{.key = job.target_address.to_string()});
+  }
+  // Selected keys are added to those that the draft already contains. A whole config replaces the draft, so values that
+  // belong to the environment come from the published release. Only a new config has none but those of the draft.
+  if (selected_keys_.empty() && target) return text;
+  // If the draft is older than the published release, it lacks a change of another user. With selected keys, the user
+  // compares the two before publishing.
+  const bool is_outdated = job.draft->base_release != text.base;
+  if (is_outdated && (selected_keys_.empty() || request_.force)) return text;
+  return TargetText{.content = job.draft->content, .format = job.draft->format, .base = job.draft->base_release};
+}
+
+PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_secret, bool hides_values) const {
+  PromotionRules rules{.environment_specific_keys = environment_keys_,
+                       .is_secret = is_secret,
+                       .keep_keys = config_patterns(job.target_address, request_.keep_keys),
+                       .take_keys = config_patterns(job.target_address, request_.overwrite_keys),
+                       .selected_keys = selected_keys_,
+                       .overrides = request_.values,
+                       .source_environment = job.source_address.environment,
+                       .target_environment = job.target_address.environment,
+                       .keep_keys_by_document = patterns_by_document(job.target_address, request_.keep_keys),
+                       .take_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys)};
+  if (hides_values) rules.is_locked = encryption::has_encrypted_values;
+  for (const auto& [name, value] : request_.values)
+    if (std::string key = strip_config_prefix(job.target_address, name); key != name) rules.overrides.insert_or_assign(std::move(key), value);
+  rules.encode_override = [this, &job](std::string_view old, std::string value) {
+    return keyring_ != nullptr && encryption::has_encrypted_values(old) ? encryption::encrypt_value(*keyring_, job.target_address, value)
+                                                                  : value;
+  };
+  return rules;
+}
+
+void PromotionPlanner::mark_used(const ConfigAddress& address, const TextPromotionResult& promoted) {
+  for (const auto& [name, unused] : request_.values)
+    if (promoted.overridden_keys.contains(strip_config_prefix(address, name))) used_values_.insert(name);
+  for (const std::string& text : request_.keep_keys) {
+    if (matched_keep_patterns_.contains(text)) continue;
+    const KeyPatterns pattern = config_patterns(address, {strip_document_suffix(text)});
+    if (std::ranges::any_of(promoted.matched_keep_keys, [&](const std::string& named) { return pattern.matches_key_or_list(named); }))
+      matched_keep_patterns_.insert(text);
+  }
+}
+
+Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
+                                                                  const ReleasePtr& target, bool hides_values,
+                                                                  PromotedConfig& config, PromotionResult& promotion) {
+  TRY(TargetText target_text, load_target_text(job, target));
+  std::string content = reveal_content(ctx_, source);
+  if (keyring_ != nullptr && !hides_values && encryption::has_encrypted_values(content) &&
+      try_reveal(ctx_, source.address_text, source.number)) {
+    // The answer tells whether the values of the target are equal.
+    if (target && target->revealed_copy) try_reveal(ctx_, target->address_text, target->number);
+    content = encryption::rescope_values(*keyring_, job.source_address, content, job.target_address, target_text.content.value_or(""));
+  }
+  const PromotionRules rules = make_rules(job, config.secret, hides_values);
+  if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
+  const bool same_format = target_text.content && target_text.format == source.format;
+  TRY(TextPromotionResult promoted,
+      promote_text(source.format, job.target_address.name, content,
+                   same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules, deadline_));
+  mark_used(job.target_address, promoted);
+  if (promoted.is_omitted) return std::nullopt;
+  for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
+    const std::string& key = promoted.missing_keys[i];
+    const std::string& value = promoted.missing_values[i];
+    const bool is_secret = config.secret || value == kElidedValue || is_secret_value(key, value);
+    promotion.missing.push_back({job.target_address.to_string(), key, is_secret ? std::string(kMask) : value});
+  }
+  if (target_text.content) {
+    const bool is_one_value = promoted.kept_keys == std::vector{job.target_address.name} || promoted.overridden_keys.contains(job.target_address.name);
+    TRY(config.retained_values,
+        promoted_rows(config, source.format, promoted.content, source.format, content, is_one_value, environment_keys_, deadline_));
+    std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
+      return contains_key_or_parent(promoted.overridden_keys, row.key) || (!selected_keys_.empty() && !selected_keys_.matches_key_or_list(strip_document_suffix(row.key)));
+    });
+  }
+  config.retained_keys = std::move(promoted.kept_keys);
+  config.missing = std::move(promoted.missing_keys);
+  TRYV(validate_content_size(limits_, promoted.content, job.target_address.name));
+  if (config.missing.empty()) {
+    if (!can_flatten(source.format)) TRYV(check_format(source.format, promoted.content));
+    if (keyring_ != nullptr && encryption::has_encrypted_values(promoted.content))
+      TRYV(encryption::validate_encrypted_values(*keyring_, job.target_address, source.format, promoted.content));
+    ContentPolicy policy = job.policy;
+    policy.secret = config.secret;
+    auto warnings = enforce_content_policy(policy, source.format, promoted.content, deadline_);
+    if (warnings) {
+      config.warnings = contract::to_warnings(*warnings);
+    } else {
+      TRYV(check_deadline(deadline_));
+      config.problem = contract::ValidationFailure{std::move(warnings).error()};
+    }
+  }
+  return PlannedContent{.target = job.target_address,
+                        .source = job.source_address,
+                        .source_release = source.number,
+                        .format = source.format,
+                        .content = std::move(promoted.content),
+                        .base_release = target_text.base,
+                        .secret = config.secret,
+                        .draft_revision = job.draft ? job.draft->revision : 0};
+}
+
+Result<> PromotionPlanner::check_format_change(const Release& source, const TargetText& target_text,
+                                              const PromotionRules& rules) const {
+  std::string retained_key;
+  const std::pair<Format, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
+                                                       {target_text.format, *target_text.content}};
+  for (const auto& [format, content] : texts) {
+    const auto documents = can_flatten(format) ? flatten(format, content) : Result<FlatDocuments>();
+    if (!documents) continue;
+    if (!can_flatten(format) && retained_key.empty()) {
+      TRY(const TextPromotionResult alone, promote_text(format, source.address.name, content, std::nullopt, rules, deadline_));
+      if (!alone.missing_keys.empty()) retained_key = alone.missing_keys.front();
+    }
+    for (const FlatDocument& document : *documents) {
+      for (const auto& [key, value, type] : document.keys)
+        if (retained_key.empty() && rules.is_environment_specific(key, value) && !rules.is_force_promoted(key, value)) retained_key = key;
+    }
+  }
+  if (retained_key.empty() && selected_keys_.empty()) return {};
+  if (retained_key.empty())
+    return fail(errors::PromotionFormatsDiffer{.target = to_string(target_text.format), .source = to_string(source.format)});
+  return fail(errors::PromotionFormatsDifferForKey{
+      .target = to_string(target_text.format), .source = to_string(source.format), .key = retained_key});
+}
+
+Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const PlannedContent& planned,
+                                               PromotedConfig& config) const {
+  const std::string_view before = target ? std::string_view(reveal_content(ctx_, *target)) : "";
+  if (!target) {
+    config.result = PromotionOutcome::created;
+  } else if (before == planned.content && target->format == planned.format && target->secret == planned.secret) {
+    config.result = PromotionOutcome::unchanged;
+    return {};
+  } else {
+    TRY(config.keys,
+        promoted_rows(config, target->format, before, planned.format, planned.content, false, environment_keys_, deadline_));
+    config.result = config.keys.empty() ? PromotionOutcome::text_changed : PromotionOutcome::keys_changed;
+    // In the place of a missing value, the content has that of the source.
+    const std::set<std::string> missing(config.missing.begin(), config.missing.end());
+    std::erase_if(config.keys, [&](const contract::PromotedKey& row) { return contains_key_or_parent(missing, row.key); });
+    // A value that is promoted with the names of the target differs from the source, but is not kept.
+    std::set<std::pair<std::string_view, std::string_view>> promoted;
+    for (const contract::PromotedKey& row : config.keys)
+      if (row.after && *row.after != kMask) promoted.emplace(row.key, *row.after);
+    std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
+      return row.before && promoted.contains({row.key, *row.before});
+    });
+  }
+  if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
+  config.diff = unified_diff(
+      before, planned.content,
+      target ? fmt::format("{} (release {})", target->address_text, target->number) : std::string("(nothing published)"),
+      planned.target.to_string());
+  return {};
+}
+
+}  // namespace cc::service

@@ -1,0 +1,73 @@
+// Calculates the new content of each config in the target environment, the differences, and the reasons why a config
+// cannot be promoted.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/async/deadline.h"
+#include "base/result.h"
+#include "documents/promote/promote_text.h"
+#include "documents/keys/key_patterns.h"
+#include "server/service/promotion/promote.h"
+#include "server/service/promotion/promotion_selection.h"
+#include "store/encryption/keyring.h"
+#include "store/state/queries/queries.h"
+
+namespace cc::service {
+
+// Reads the content of the draft, which belongs to the caller. It may have been discarded since it was listed.
+Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries, const encryption::Keyring* keyring,
+                        PromotionJob& job);
+
+// Blocks; any thread. The arguments must outlive it.
+class PromotionPlanner {
+ public:
+  PromotionPlanner(const RequestContext& ctx, const PromotionRequest& request, const encryption::Keyring* keyring,
+                   const Limits& limits, const Deadline& deadline)
+      : ctx_(ctx), request_(request), selected_keys_(request.keys), keyring_(keyring), limits_(limits), deadline_(deadline) {}
+
+  // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
+  void set_environment_patterns(const std::vector<std::string>& patterns) { environment_keys_ = KeyPatterns(patterns); }
+  // Adds the config to the promotion. Returns timeout after the deadline.
+  Result<> plan(const PromotionJob& job, PromotionResult& promotion);
+  // Must be called after all jobs. Returns not_found if no config has a key or a value of the request.
+  Result<> check_all_keys_matched() const;
+
+ private:
+  // The content of the target that receives the keys.
+  struct TargetText {
+    std::optional<std::string> content;
+    Format format = Format::text;
+    ReleaseNumber base = 0;
+  };
+
+  // Whether the config has one of the selected keys, in the source or in the target.
+  bool has_selected_key(const Release& source, const ReleasePtr& target);
+  Result<TargetText> load_target_text(const PromotionJob& job, const ReleasePtr& target) const;
+  // nullopt if the user has omitted the config.
+  Result<std::optional<PlannedContent>> plan_text(const PromotionJob& job, const Release& source,
+                                                  const ReleasePtr& target, bool hides_values, PromotedConfig& config,
+                                                  PromotionResult& promotion);
+  PromotionRules make_rules(const PromotionJob& job, bool is_secret, bool hides_values) const;
+  void mark_used(const ConfigAddress& address, const TextPromotionResult& promoted);
+  // With different formats, no content of the target can be kept.
+  Result<> check_format_change(const Release& source, const TargetText& target_text, const PromotionRules& rules) const;
+  Result<> compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
+
+  const RequestContext& ctx_;
+  const PromotionRequest& request_;
+  KeyPatterns environment_keys_, selected_keys_;
+  const encryption::Keyring* keyring_;
+  const Limits& limits_;
+  const Deadline& deadline_;
+  std::set<std::size_t> matched_keys_;  // indexes of the request's keys that were found
+  std::set<std::string> used_values_;  // names of its values that were used
+  std::set<std::string> matched_keep_patterns_;   // its patterns of `keep` that have selected a key
+  bool has_hidden_ = false;      // a config was left out, because the caller may not see it
+};
+
+}  // namespace cc::service

@@ -1,0 +1,134 @@
+#include "server/service/promotion/promotion_selection.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/text/text.h"
+#include "server/service/configs/errors.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// "a or b or c". Split in halves, so that many names do not nest deeply.
+ErrorValue format_alternatives(std::span<const std::string> names) {
+  if (names.size() == 1) return names.front();
+  const std::size_t half = names.size() / 2;
+  return errors::EitherConfigName{.first = format_alternatives(names.first(half)), .second = format_alternatives(names.subspan(half))};
+}
+
+constexpr std::size_t kPromotionPageSize = 1000;
+
+std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services, const PromotionScope& scope,
+                                            const std::string& prefix, const std::vector<std::string>& names) {
+  std::vector<view::PackedReleasePtr> found = list_published(services, prefix);
+  std::erase_if(found, [&](const view::PackedReleasePtr& release) {
+    return (!scope.parts.name.empty() && release->address() != prefix) ||
+           (!names.empty() && std::ranges::find(names, split_address(release->address()).name) == names.end());
+  });
+  return found;
+}
+
+}  // namespace
+
+std::vector<view::PackedReleasePtr> list_published(const ServiceContext& services, const std::string& prefix) {
+  std::vector<view::PackedReleasePtr> found;
+  for (;;) {
+    const auto page = services.view.list(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
+    if (page.empty()) return found;
+    found.insert(found.end(), page.begin(), page.end());
+  }
+}
+
+Result<PromotionScope> parse_promotion_scope(const std::string& scope, const Limits& limits) {
+  PromotionScope parsed;
+  const std::vector<std::string_view> parts = split(scope, '/');
+  if (parts.size() >= 4) {
+    TRY(parsed.parts, ConfigAddress::parse(scope));
+    parsed.prefix = scope;
+    return parsed;
+  }
+  parsed.parts.environment = scope.substr(0, scope.find('/'));
+  TRYV(validate_name(parsed.parts.environment, "environment", limits.max_name_bytes));
+  if (parts.size() >= 2) {
+    parsed.parts.application = parts[1];
+    TRYV(validate_name(parts[1], "application", limits.max_name_bytes));
+  }
+  if (parts.size() == 3) {
+    parsed.parts.cluster = parts[2];
+    TRYV(validate_name(parts[2], "cluster", limits.max_name_bytes));
+  }
+  parsed.prefix = scope + "/";
+  return parsed;
+}
+
+std::string replace_environment(const std::string& environment, std::string_view address) {
+  return environment + std::string(address.substr(address.find('/')));
+}
+
+Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& from, const std::string& target_environment) {
+  TRY(const auto environments, queries.list_environments());
+  for (const std::string& name : {from.parts.environment, target_environment}) {
+    if (std::ranges::find(environments, name, &Environment::name) == environments.end())
+      return fail(errors::UnknownEnvironment{.name = name});
+  }
+  if (!from.parts.application.empty()) TRYV(queries.get_application(from.parts.application));
+  PromotionTargetState result;
+  TRY(result.environment_keys, queries.list_environment_keys());
+  const state::ConfigFilter filter{.environment = target_environment,
+                                   .application = from.parts.application,
+                                   .cluster = from.parts.cluster,
+                                   .prefix = {},
+                                   .text = {}};
+  PageRequest page{.limit = kPromotionPageSize, .cursor = {}};
+  do {
+    TRY(auto found, queries.list_drafts(filter, page, {}));
+    for (Draft& draft : found.items)
+      result.drafts.emplace(draft.address, std::move(draft));
+    page.cursor = std::move(found.next);
+  } while (!page.cursor.empty());
+  return result;
+}
+
+Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services, const RequestContext& ctx,
+                                                     const PromotionScope& from, const PromotionRequest& request) {
+  std::map<std::string, PromotionJob> jobs;
+  std::uint64_t size = 0;
+  const auto find_or_add_job = [&](const view::PackedReleasePtr& release) -> PromotionJob& {
+    size += release->content_size();
+    const std::string address = replace_environment(request.to, release->address());
+    PromotionJob& job = jobs[address];
+    job.target_address = ConfigAddress::from_parts(split_address(address));
+    job.source_address = job.target_address;
+    job.source_address.environment = from.parts.environment;
+    return job;
+  };
+  for (const view::PackedReleasePtr& release : list_selected(services, from, from.prefix, request.configs))
+    find_or_add_job(release).source = release;
+  const bool has_sources = !jobs.empty();
+  for (const view::PackedReleasePtr& release :
+       list_selected(services, from, replace_environment(request.to, from.prefix), request.configs)) {
+    PromotionJob& job = find_or_add_job(release);
+    job.target = release;
+  }
+  if (!has_sources) {
+    if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = from.prefix});
+    return fail(errors::PromotionConfigsNotFound{.place = from.prefix, .names = format_alternatives(request.configs)});
+  }
+  if (size > services.limits.max_transfer_bytes) {
+    return fail(
+        errors::PromotionTooLarge{.size = format_size(size), .limit = format_size(services.limits.max_transfer_bytes)},
+        boost::json::serialize(boost::json::object{{"size_bytes", size}, {"limit_bytes", services.limits.max_transfer_bytes}}));
+  }
+  for (auto& [address, job] : jobs) {
+    job.can_reveal_source = can_reveal(*ctx.caller, job.source_address);
+    job.can_reveal_target = can_reveal(*ctx.caller, job.target_address);
+    job.policy = make_content_policy(services, job.target_address, is_secret(services, job.target_address));
+  }
+  return jobs;
+}
+
+}  // namespace cc::service

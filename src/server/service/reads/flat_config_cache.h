@@ -1,0 +1,60 @@
+// Cache of configs as flat keys, for protocols that serve keys. A release is parsed at its first request. One cache for
+// each I/O thread.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string_view>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "base/async/task.h"
+#include "base/lru_cache.h"
+#include "base/result.h"
+#include "documents/keys/flat_keys.h"
+#include "model/types.h"
+#include "server/service/worker_pools.h"
+
+namespace cc::service {
+
+struct RequestContext;
+struct ServiceContext;
+
+struct FlatConfig {
+  ReleasePtr release;
+  FlatDocuments documents;
+  std::size_t memory_bytes = 0;  // in memory
+};
+using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
+
+class FlatConfigCache {
+ public:
+  static constexpr std::size_t kMaxBytes = 32u << 20;
+
+  explicit FlatConfigCache(std::size_t max_bytes = kMaxBytes) : configs_(max_bytes) {}
+
+  // Parses the config on a worker of type `work_kind`, unless that is quick. With WorkKind::read, it does so once for all
+  // concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
+  // requires: the release is published, and the caller may read it.
+  Task<Result<FlatConfigPtr>> get(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind = WorkKind::read);
+
+  std::size_t bytes() const { return configs_.bytes(); }
+
+ private:
+  using ParseResultPtr = std::shared_ptr<const Result<FlatConfigPtr>>;
+  struct Entry {
+    ReleasePtr release;
+    ParseResultPtr config;
+  };
+  ParseResultPtr find(std::string_view key, const ReleasePtr& release);
+  void store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& config);
+  Task<Result<>> compute_once(ServiceContext& services, const RequestContext& ctx, std::string_view key, const ReleasePtr& release,
+                              const std::function<void()>& parse, ParseResultPtr& result);
+
+  LruCache<Entry> configs_;  // by key; the newest requested release of each config, and each gray release
+  std::map<ReleasePtr, std::shared_ptr<asio::steady_timer>> in_flight_;  // cancelled when parsing is done
+};
+
+}  // namespace cc::service

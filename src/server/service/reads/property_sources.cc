@@ -1,0 +1,504 @@
+#include "server/service/reads/property_sources.h"
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <fmt/compile.h>
+#include <fmt/format.h>
+
+#include "base/check.h"
+#include "base/text/text.h"
+#include "documents/keys/env_keys.h"
+#include "documents/keys/nested_keys.h"
+#include "server/service/authorization.h"
+#include "server/service/reads/config_lookup.h"
+#include "server/service/configs/errors.h"
+#include "server/service/errors.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/response_queue.h"
+#include "server/service/secrets/secret_access.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+
+// What is the same for all instances of an application in one cluster.
+struct ApplicationConfigs {
+  ConfigInventory without_gray;
+  std::vector<std::string> with_gray;  // keys: what an instance gets of these depends on the instance
+};
+
+namespace {
+
+constexpr std::size_t kMaxNames = 100;         // maximum number of applications, profiles and configs in one request
+constexpr std::size_t kMaxCombinations = 250;  // of these names; each is looked up in all formats
+constexpr std::size_t kMaxQuickCombinations = 32;  // more than applications use; less than a millisecond
+constexpr std::size_t kMaxQuickSteps = 100'000;    // of one selection on this thread: about 0.5 ms
+
+constexpr std::size_t kNamesPerStem = 5;  // a whole name is looked up in one format
+
+std::size_t count_combinations(const SourcesRequest& request) {
+  return request.applications.size() * request.profiles.size() *
+         (request.config_stems.size() + request.config_names.size() / kNamesPerStem);
+}
+
+// With the shared application, if the caller may read it.
+SourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  const std::array<std::string_view, 1> requested_cluster{request.cluster};
+  const std::vector<std::string> clusters = cluster_search_order(requested_cluster);
+  const auto list_directories = [&](const std::string& application) {
+    ConfigPrefixes directories;
+    for (const std::string& cluster : clusters)
+      directories.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
+    return directories;
+  };
+  SourceQuery query{.profiles = request.profiles, .config_stems = request.config_stems, .extra_names = request.config_names};
+  const std::string& shared = services.user_directory->policy().shared_application;
+  if (!readable_shared_application(services, ctx, request.environment).empty()) query.shared_prefixes = list_directories(shared);
+  for (const std::string& application : request.applications) {
+    if (application != shared) query.application_prefixes.push_back(list_directories(application));
+  }
+  return query;
+}
+
+// The release that the calling instance gets; null if there is none, or if it has no keys.
+ReleasePtr find_source_release(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
+  const AddressParts parts = split_address(address);
+  ReleasePtr release =
+      find_config(services.view, parts.environment, parts.application, parts.cluster, parts.name, ctx.instance);
+  return release && can_flatten(release->format) ? release : nullptr;
+}
+
+using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
+
+bool has_placeholders(const PropertySource& source) {
+  return std::ranges::any_of(source.document->keys, [](const FlatKey& entry) { return entry.value.contains("${"); });
+}
+
+SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfigs& loaded,
+                                     const std::function<bool(const std::string&)>& exists) {
+  SelectedSources found;
+  for (SelectedDocument& entry : selection.documents) {
+    const FlatConfigPtr& config = loaded.at(entry.address);
+    const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
+    found.cache_key.add_source(is_next_document ? nullptr : config->release.get()).add_parameter(std::to_string(entry.document_index));
+    found.sources.push_back({.config = config, .document = entry.document, .name = source_name(entry)});
+  }
+  std::erase_if(selection.searched_configs, [&](const ConfigRank& position) { return !exists(position.address); });
+  found.configs = std::move(selection.searched_configs);
+  for (const ConfigRank& position : found.configs) {
+    found.cache_key.add_parameter(position.address).add_version(position.documents_end);
+    if (const auto config = loaded.find(position.address); config != loaded.end())
+      found.releases.push_back(config->second->release);
+  }
+  for (const auto& [address, config] : loaded)
+    found.parsed_bytes += config->memory_bytes;
+  found.has_placeholders = found.parsed_bytes < kLargeResponseBytes && std::ranges::any_of(found.sources, has_placeholders);
+  return found;
+}
+
+Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const RequestContext& ctx, ReleasePtr found) {
+  CO_TRY(ReleasePtr release, reveal_or_deny(services, ctx, std::move(found)));
+  co_return co_await services.flat_cache.get(services, ctx, std::move(release));
+}
+
+using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const RequestContext&, ReleasePtr);
+
+// One search for the sources of a request. A config can name further ones, and parsing may need a worker. So the
+// selection is repeated until it asks for no config that is not loaded.
+//
+// A worker may not use the view. There the selection takes an unknown config as absent and notes its key; it is also
+// repeated if one of these exists.
+class SourceSearch {
+ public:
+  SourceSearch(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request, LoadConfig load)
+      : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {}
+
+  // Null if that needs more than kMaxQuickSteps.
+  Task<Result<SelectedSourcesPtr>> run_inline() {
+    const ContinuePredicate is_quick = [](std::size_t steps) { return steps <= kMaxQuickSteps; };
+    const auto in_view = [this](const std::string& address) { return look_up(address); };
+    const auto exists = [this](const std::string& address) { return services_.view.find_packed(address) != nullptr; };
+    for (;;) {
+      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, [&] { select(is_quick, in_view, exists); }));
+      if (!selected_) co_return SelectedSourcesPtr();
+      if (missing_.empty()) co_return *std::move(selected_);
+      CO_TRYV(co_await load_missing());
+    }
+  }
+
+  // In `ticket` for an application; null for a person.
+  Task<Result<SelectedSourcesPtr>> run_on_workers(ResponseQueueTicket* ticket) {
+    const auto cached_lookup = [this](const std::string& address) {
+      const auto [it, is_new] = lookups_.try_emplace(address);
+      if (is_new) pending_lookups_.push_back(&*it);
+      return it->second;
+    };
+    const auto exists = [&](const std::string& address) { return loaded_.contains(address) || cached_lookup(address).exists; };
+    const auto job = [&](const Deadline& end) { select([&](std::size_t) { return !end.is_expired(); }, cached_lookup, exists); };
+    const Deadline deadline(services_.clock, ctx_.deadline);
+    for (;;) {
+      auto running =
+          ticket != nullptr ? ticket->run([&] { job(deadline); }) : run_worker_job(services_, ctx_, WorkKind::parse, job);
+      CO_TRYV(co_await std::move(running));
+      if (!selected_) co_return fail(errors::SourceSelectionTimeout{});
+      CO_TRY(const bool has_found_more, co_await resolve_pending_lookups());
+      if (has_found_more) continue;
+      if (missing_.empty()) co_return *std::move(selected_);
+      CO_TRYV(co_await load_missing());
+    }
+  }
+
+ private:
+  struct ViewLookup {
+    bool exists = false, differs_by_caller = false;
+    ReleasePtr release{};  // see find_source_release()
+  };
+
+  ViewLookup look_up(const std::string& address) const {
+    const view::PackedRelease* const published = services_.view.find_packed(address);
+    if (published == nullptr) return {};
+    return {.exists = true,
+            .differs_by_caller = published->gray() != nullptr || published->secret() || published->has_encrypted_values(),
+            .release = find_source_release(services_, ctx_, address)};
+  }
+
+  // Sets missing_ and selected_.
+  void select(const ContinuePredicate& should_continue, const std::function<ViewLookup(const std::string&)>& in_view,
+              const std::function<bool(const std::string&)>& exists) {
+    const FlatDocuments not_loaded;
+    std::map<std::string, ReleasePtr> caller_specific;
+    missing_.clear();
+    selected_.reset();
+    const DocumentLookup find = [&](const std::string& address) -> const FlatDocuments* {
+      if (const auto cached = loaded_.find(address); cached != loaded_.end()) return &cached->second->documents;
+      ViewLookup found = in_view(address);
+      if (!found.release) {
+        if (found.differs_by_caller) caller_specific.emplace(address, nullptr);
+        return nullptr;
+      }
+      missing_.emplace(address, std::move(found));
+      return &not_loaded;
+    };
+    auto selection = select_sources_while(should_continue, query_, find);
+    if (!selection) return;
+    if (!missing_.empty()) {
+      selected_.emplace();
+    } else if (!*selection) {
+      selected_.emplace(fail(selection->error()));
+    } else {
+      SelectedSources sources = to_selected_sources(**std::move(selection), loaded_, exists);
+      caller_specific.insert(loaded_caller_specific_.begin(), loaded_caller_specific_.end());
+      sources.caller_specific.assign(caller_specific.begin(), caller_specific.end());
+      selected_.emplace(std::make_shared<const SelectedSources>(std::move(sources)));
+    }
+  }
+
+  // Returns whether one of them exists.
+  Task<Result<bool>> resolve_pending_lookups() {
+    constexpr int kLookupBatchSize = 256;
+    bool exists = false;
+    const auto look_up_batch = [&] {
+      for (int i = 0; i < kLookupBatchSize && !pending_lookups_.empty(); ++i, pending_lookups_.pop_back()) {
+        auto& [address, found] = *pending_lookups_.back();
+        found = look_up(address);
+        exists = exists || found.exists;
+      }
+    };
+    while (!pending_lookups_.empty())
+      CO_TRYV(co_await run_with_cpu_budget(services_, ctx_, look_up_batch));
+    co_return exists;
+  }
+
+  Task<Result<>> load_missing() {
+    for (const auto& [address, found] : missing_) {
+      if (found.differs_by_caller) loaded_caller_specific_[address] = decrypt_values_if_permitted(*ctx_.caller, found.release);
+      CO_TRY(FlatConfigPtr config, co_await load_(services_, ctx_, found.release));
+      loaded_.emplace(address, std::move(config));
+    }
+    co_return Result<>{};
+  }
+
+  ServiceContext& services_;
+  const RequestContext& ctx_;
+  const SourceQuery query_;
+  const LoadConfig load_;
+  LoadedConfigs loaded_;
+  std::map<std::string, ReleasePtr> loaded_caller_specific_;
+  std::map<std::string, ViewLookup> missing_;                       // those that the last selection has lacked
+  std::optional<Result<SelectedSourcesPtr>> selected_;          // nothing if it gave up; null while configs are missing
+  std::map<std::string, ViewLookup> lookups_;                         // all that workers have asked for
+  std::vector<std::pair<const std::string, ViewLookup>*> pending_lookups_;  // those of lookups_ that were not looked up yet
+};
+
+ResponseKey selection_cache_key(const SourcesRequest& request, std::string_view shared) {
+  ResponseKey name(request.environment);
+  name.add_parameter(request.cluster).add_parameter(shared);
+  for (const auto* names : {&request.applications, &request.profiles, &request.config_stems, &request.config_names}) {
+    name.add_parameter(std::to_string(names->size()));
+    for (const std::string& item : *names)
+      name.add_parameter(item);
+  }
+  return name;
+}
+
+std::uint64_t sources_generation(const view::View& view, const SourcesRequest& request, std::string_view shared) {
+  const auto application_generation = [&](std::string_view application) {
+    return view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
+  };
+  std::uint64_t generation = shared.empty() ? 0 : application_generation(shared);
+  for (const std::string& application : request.applications)
+    generation += application_generation(application);
+  return generation;
+}
+
+ReleasePtr source_for_caller(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
+  return decrypt_values_if_permitted(*ctx.caller, find_source_release(services, ctx, address));
+}
+
+bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected) {
+  return std::ranges::all_of(selected.caller_specific, [&](const auto& used) {
+    return view::is_same_release(source_for_caller(services, ctx, used.first), used.second);
+  });
+}
+
+std::size_t retained_bytes(const SelectedSources& selected) {
+  // The names in `sources` and `configs` are also in the key.
+  return selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
+         selected.sources.size() * (sizeof(PropertySource) + Limits{}.max_address_bytes()) +
+         (selected.configs.size() + selected.caller_specific.size()) * kResponseBytesPerItem;
+}
+
+void add_to_inventory(ConfigInventory& inventory, const view::PackedRelease& config, const InstanceIdentity& instance,
+                    bool has_keys) {
+  constexpr std::size_t kMaxInventoryNames = 4 * kMaxNames;  // with the variants of profiles and clusters
+  inventory.latest_revision = std::max(inventory.latest_revision, view::effective_revision(config, instance));
+  if (!has_keys) return;
+  inventory.is_complete = inventory.is_complete && inventory.names.size() < kMaxInventoryNames;
+  if (inventory.names.size() < kMaxInventoryNames) inventory.names.emplace_back(split_address(config.address()).name);
+}
+
+// Lists the folders once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
+std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContext& services, const RequestContext& ctx,
+                                                                   const std::string& prefix,
+                                                                   std::string_view cluster) {
+  constexpr std::size_t kMaxPerDirectory = 2000;  // with deleted configs: about 0.1 ms
+  ResponseKey name(prefix);
+  name.add_parameter(cluster);
+  const std::uint64_t generation = services.view.prefix_generation(prefix);
+  if (auto cached = services.application_configs.find(name.name(), generation)) return cached;
+
+  auto found = std::make_shared<ApplicationConfigs>();
+  std::size_t bytes = 0;
+  for (const std::string& item : cluster_search_order(std::array{cluster})) {
+    const auto listed = services.view.list(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
+    if (listed.size() == kMaxPerDirectory) found->without_gray.is_complete = false;
+    for (const view::PackedReleasePtr& config : listed) {
+      const bool has_keys = !config->deleted() && can_flatten(config->format());
+      if (config->gray() != nullptr) {
+        found->with_gray.emplace_back(config->address());
+      } else {
+        add_to_inventory(found->without_gray, *config, ctx.instance, has_keys);
+      }
+      if (has_keys || config->gray() != nullptr) bytes += sizeof(std::string) + config->address().size();
+    }
+  }
+  services.application_configs.put(name.name(), generation, found, bytes, ctx.owner());
+  return found;
+}
+
+}  // namespace
+
+std::string_view readable_shared_application(const ServiceContext& services, const RequestContext& ctx, std::string_view environment) {
+  const std::string& shared = services.user_directory->policy().shared_application;
+  return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared) : "";
+}
+
+std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  return sources_generation(services.view, request, readable_shared_application(services, ctx, request.environment));
+}
+
+ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  const std::string& application = request.applications.back();
+  if (request.profiles.size() > kMaxNames || !ctx.caller->has_permission(Permission::read, request.environment, application))
+    return {};
+  const auto configs = find_application_configs(
+      services, ctx, fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application), request.cluster);
+  ConfigInventory inventory = configs->without_gray;
+  for (const std::string& address : configs->with_gray) {
+    const view::PackedRelease* const config = services.view.find_packed(address);
+    CHECK(config != nullptr);
+    add_to_inventory(inventory, *config, ctx.instance, find_source_release(services, ctx, address) != nullptr);
+  }
+  return inventory;
+}
+
+std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory, const SourcesRequest& request) {
+  return select_extra_names(inventory.names, request.profiles == kDefaultProfiles ? std::vector<std::string>() : request.profiles);
+}
+
+std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx, const std::optional<std::string>& list,
+                                        SourcesRequest& request) {
+  const ConfigInventory inventory = get_config_inventory(services, ctx, request);
+  if (list) {
+    request.config_stems = parse_name_list(*list);
+    const auto exists = [&](const std::string& name) { return std::ranges::count(inventory.names, name) != 0; };
+    if (request.config_stems.size() <= kMaxNames && std::ranges::all_of(request.config_stems, exists))
+      request.config_names = std::exchange(request.config_stems, {});
+    return {};
+  }
+  // Callers without a login do not learn the names of secret configs.
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous) return {};
+  std::vector<std::string> others = mergeable_config_names(inventory, request);
+  if (inventory.is_complete && others.size() <= kMaxNames && std::ranges::none_of(inventory.names, is_main_config)) {
+    request.config_names = std::move(others);
+    return {};
+  }
+  others.resize(std::min(others.size(), kMaxNames));
+  return others;
+}
+
+std::vector<std::string> remove_selected_names(std::vector<std::string> names, const PropertySources& sources) {
+  for (const PropertySource& source : sources)
+    std::erase(names, source.config->release->address.name);
+  return names;
+}
+
+std::vector<std::string> parse_name_list(std::string_view list) {
+  std::set<std::string_view> seen;
+  std::vector<std::string> names;
+  for (const std::string_view item : split(list, ',')) {
+    const std::string_view name = trim(item);
+    if (!name.empty() && seen.insert(name).second) names.emplace_back(name);
+  }
+  return names;
+}
+
+bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  if (count_combinations(request) > kMaxQuickCombinations) return true;
+  if (!services.cpu_budget.is_exhausted(services.clock, ctx.owner())) return false;
+  const std::string_view shared = readable_shared_application(services, ctx, request.environment);
+  return !services.selected_sources.find(selection_cache_key(request, shared).name(),
+                                        sources_generation(services.view, request, shared));
+}
+
+Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  if (request.applications.empty() || request.profiles.empty() || (request.config_stems.empty() && request.config_names.empty()) ||
+      request.config_names.size() > kMaxNames ||
+      request.applications.size() + request.profiles.size() + request.config_stems.size() > kMaxNames) {
+    return fail(errors::MergeNamesOutOfRange{.limit = kMaxNames});
+  }
+  const std::size_t combinations = count_combinations(request);
+  if (combinations > kMaxCombinations) {
+    return fail(errors::MergeTooManyCombinations{.count = combinations, .limit = kMaxCombinations});
+  }
+  TRYV(validate_name(request.environment, "environment", services.limits.max_name_bytes));
+  for (const std::string& application : request.applications) {
+    TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+    if (ctx.caller->has_permission(Permission::read, request.environment, application)) continue;
+    TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, request.environment + "/" + application,
+                   request.environment, application));
+  }
+  return {};
+}
+
+Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  SelectedSourcesPtr selected;
+  // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
+  std::optional<ResponseQueueTicket> ticket;
+  while (!selected) {
+    const std::string_view shared = readable_shared_application(services, ctx, request.environment);
+    const std::uint64_t generation = sources_generation(services.view, request, shared);
+    ResponseKey name = selection_cache_key(request, shared);
+    selected = services.selected_sources.find(name.name(), generation);
+    // Callers who get other releases than the first one have a selection of their own, which may have other imports.
+    while (selected && !is_valid_for_caller(services, ctx, *selected)) {
+      for (const auto& [address, used] : selected->caller_specific)
+        name.add_source(source_for_caller(services, ctx, address).get());
+      selected = services.selected_sources.find(name.name(), generation);
+    }
+    if (selected) {
+      for (const auto& [address, used] : selected->caller_specific)
+        CO_TRYV(reveal_or_deny(services, ctx, find_source_release(services, ctx, address)));
+      break;
+    }
+    SourceSearch search(services, ctx, request, load_for_client);
+    auto searching = ticket ? search.run_on_workers(&*ticket) : search.run_inline();
+    CO_TRY(selected, co_await std::move(searching));
+    if (selected) {
+      services.selected_sources.put(name.name(), generation, selected, retained_bytes(*selected), ctx.owner());
+    } else {
+      CO_TRYV(co_await ticket.emplace(services, ctx.owner(), services.selection_queues).wait(ctx.deadline));
+    }
+  }
+  if (!selected->sources.empty()) services.read_counts->add(request.environment);
+  co_return selected;
+}
+
+Task<Result<FlatConfigPtr>> inspect_config(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+  ReleasePtr visible = apply_current_secrecy(services, release);
+  if (visible->secret) {
+    CO_TRY(visible, reveal_or_mask(services, ctx, std::move(visible)));
+  }
+  if (!is_masked(*visible)) co_return co_await services.flat_cache.get(services, ctx, std::move(release), WorkKind::parse);
+  co_return std::make_shared<const FlatConfig>(FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
+}
+
+Task<Result<PropertySources>> inspect_sources(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+  SourceSearch search(services, ctx, request, inspect_config);
+  CO_TRY(SelectedSourcesPtr selected, co_await search.run_inline());
+  if (!selected) {
+    CO_TRY(selected, co_await search.run_on_workers(nullptr));
+  }
+  co_return selected->sources;
+}
+
+std::uint64_t estimate_merge_bytes(const SelectedSources& selected, bool expand_placeholders) {
+  // A few placeholders that refer to each other can expand to megabytes.
+  return expand_placeholders && selected.has_placeholders ? kLargeResponseBytes : selected.parsed_bytes;
+}
+
+FlatKeys merge_sources(std::span<const PropertySource> sources) {
+  std::vector<const FlatDocument*> documents;
+  documents.reserve(sources.size());
+  for (const PropertySource& source : sources)
+    documents.push_back(source.document);
+  return merge_documents(documents);
+}
+
+Result<FlatKeys> resolve_source_placeholders(const PropertySources& sources, const FlatKeys& keys) {
+  std::vector<FlatDocumentRef> documents;
+  for (const PropertySource& source : sources)
+    documents.push_back({source.config->release->format, source.document});
+  return resolve_placeholders(escape_placeholders(keys, find_env_format_keys(documents)));
+}
+
+std::vector<MergeInput> document_texts(const RequestContext& ctx, const PropertySources& sources) {
+  std::vector<MergeInput> texts;
+  for (const PropertySource& source : sources) {
+    texts.push_back({.format = source.config->release->format,
+                     .content = reveal_content(ctx, *source.config->release),
+                     .document_index = static_cast<std::size_t>(source.document - source.config->documents.data())});
+  }
+  return texts;
+}
+
+bool has_secrets(const PropertySources& sources) {
+  return std::ranges::any_of(sources, [](const PropertySource& source) {
+    return source.config->release->secret || source.config->release->is_revealed;
+  });
+}
+
+Revision max_source_revision(const PropertySources& sources) {
+  Revision latest = 0;
+  for (const PropertySource& source : sources)
+    latest = std::max(latest, source.config->release->revision);
+  return latest;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,192 @@
+#include "server/service/reads/snapshot.h"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/check.h"
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/service/configs/errors.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
+
+SourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services, const RequestContext& ctx,
+                            ConfigInventory& inventory) {
+  SourcesRequest sources_request{
+      .environment = request.environment, .applications = {request.application}, .cluster = request.cluster};
+  if (!request.profiles.empty()) sources_request.profiles = request.profiles;
+  if (request.configs.empty()) {
+    inventory = get_config_inventory(services, ctx, sources_request);
+    sources_request.config_names = mergeable_config_names(inventory, sources_request);
+  } else {
+    sources_request.config_stems.clear();
+    sources_request.config_names = request.configs;
+  }
+  return sources_request;
+}
+
+// A mistyped name must not look like an application whose values are all defaults.
+Result<> check_snapshot_exists(const ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request,
+                               const ConfigInventory& inventory, const SelectedSources& selected) {
+  const std::string scope = request.environment + "/" + request.application;
+  if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.place = scope});
+  for (const std::string& name : request.configs) {
+    const auto has_keys = [&](const ConfigRank& config) {
+      const ReleasePtr release = split_address(config.address).name == name ? services.view.find(config.address, ctx.instance) : nullptr;
+      return release && !release->deleted && can_flatten(release->format);
+    };
+    if (std::ranges::none_of(selected.configs, has_keys))
+      return fail(errors::SnapshotLacksConfig{.place = scope, .name = name});
+  }
+  return {};
+}
+
+constexpr std::size_t kReleaseHashSize = 10;  // hexadecimal digits
+
+std::string release_cursor_hash(const Release& release) {
+  return sha256_hex(
+             fmt::format("{}\n{} {} {}", release.address_text, release.revision, release.gray_name, release.is_revealed))
+      .substr(0, kReleaseHashSize);
+}
+
+std::set<std::string> parse_release_hashes(const ServiceContext& services, std::string_view cursor) {
+  const std::string encoded = parse_snapshot_cursor(services, cursor).value_or(SnapshotCursor{}).release_hashes;
+  std::set<std::string> hashes;
+  for (std::size_t offset = 0; offset < encoded.size() && hashes.size() < kMaxSnapshotReleases; offset += kReleaseHashSize)
+    hashes.insert(encoded.substr(offset, kReleaseHashSize));
+  return hashes;
+}
+
+SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected,
+                                  Revision changed) {
+  SnapshotCursor cursor{.revision = changed, .timeline = services.timeline};
+  for (const ConfigRank& config : selected.configs) {
+    if (const view::PackedRelease* const release = services.view.find_packed(config.address))
+      cursor.revision = std::max(cursor.revision, view::effective_revision(*release, ctx.instance));
+  }
+  for (const ReleasePtr& release : selected.releases)
+    cursor.release_hashes += release_cursor_hash(*release);
+  return cursor;
+}
+
+}  // namespace
+
+std::string SnapshotCursor::to_string() const {
+  return fmt::format("{}.{}.{}", revision, release_hashes, timeline);
+}
+
+std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& services, std::string_view text) {
+  const std::size_t first = text.find('.'), second = text.find('.', first + 1);
+  if (second == std::string_view::npos || text.substr(second + 1) != services.timeline) return std::nullopt;
+  const auto revision = parse_uint(text.substr(0, first), "cursor");
+  if (!revision || *revision > services.view.revision()) return std::nullopt;
+  return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), services.timeline};
+}
+
+SourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+  ConfigInventory inventory;
+  return build_sources_request(request, services, ctx, inventory);
+}
+
+Task<Result<Snapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+  constexpr std::size_t kMaxConfigs = 100;
+  CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
+  // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
+  while (services.clock.now() < ctx.deadline) {
+    ConfigInventory inventory;
+    const SourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
+    if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
+      co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
+    CO_TRYV(authorize_sources(services, ctx, sources_request));
+    const std::uint64_t generation = sources_generation(services, ctx, sources_request);
+    CO_TRY(SelectedSourcesPtr selected, co_await resolve_sources(services, ctx, sources_request));
+    if (generation != sources_generation(services, ctx, sources_request)) continue;
+    if (selected->releases.size() > kMaxSnapshotReleases)
+      co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
+    CO_TRYV(check_snapshot_exists(services, ctx, request, inventory, *selected));
+    SnapshotCursor cursor = make_snapshot_cursor(services, ctx, *selected, inventory.latest_revision);
+    co_return Snapshot{
+        .selection = std::move(selected), .cursor = std::move(cursor), .view_revision = services.view.revision()};
+  }
+  co_return fail(errors::SourceSelectionTimeout{});
+}
+
+Result<std::string> render_snapshot_json(const RequestContext& ctx, const Snapshot& snapshot, bool expand_placeholders) {
+  const PropertySources& sources = snapshot.selection->sources;
+  FlatKeys written, resolved;
+  if (expand_placeholders) {
+    written = merge_sources(sources);
+    TRY(resolved, resolve_source_placeholders(sources, written));
+  }
+  TRY(std::string values, render_merged_document(document_texts(ctx, sources), Format::json, written, resolved));
+  values.pop_back();  // the end of the line
+  if (!values.starts_with('{')) values = values == "null" ? "{}" : fmt::format(R"({{"document":{}}})", values);
+  contract::SnapshotResponse body{
+      .cursor = snapshot.cursor.to_string(), .revision = snapshot.cursor.revision, .secret = has_secrets(sources)};
+  for (const PropertySource& source : sources)
+    body.sources.push_back(source.name);
+  // The values are inserted as text: parsing would round large numbers.
+  std::string text = boost::json::serialize(contract::to_json(body));
+  CHECK(text.ends_with("{}}"));
+  return text.replace(text.size() - 3, 2, values);
+}
+
+std::vector<std::string> snapshot_addresses(const Snapshot& snapshot) {
+  std::vector<std::string> addresses;
+  for (const ReleasePtr& release : snapshot.selection->releases)
+    addresses.push_back(release->address_text);
+  return addresses;
+}
+
+std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
+                                                  const contract::SnapshotRequest& request, const Snapshot& snapshot) {
+  std::vector<view::WatchKey> watch_keys;
+  for (const std::string_view application :
+       {std::string_view(request.application), readable_shared_application(services, ctx, request.environment)}) {
+    if (application.empty()) continue;
+    watch_keys.push_back(
+        {.address = fmt::format("{}/{}/", request.environment, application), .is_prefix = true, .after_revision = snapshot.view_revision});
+  }
+  return watch_keys;
+}
+
+Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+                         const contract::SnapshotRequest& request, const Snapshot& snapshot) {
+  const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
+  const std::set<std::string> received = parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
+  const std::vector<ReleasePtr>& releases = snapshot.selection->releases;
+  const auto is_own = [&](const ReleasePtr& release) { return release->address.application == request.application; };
+  // A program that refuses a snapshot without any new release misses a deleted config. Its own others show that.
+  const bool misses_config = !received.empty() && std::ranges::includes(in_use, received);
+  // A program that is stuck at a config of its own says nothing about a shared config that changes later.
+  Revision stuck_since = std::numeric_limits<Revision>::max();
+  for (const ReleasePtr& release : releases) {
+    const std::string hash = release_cursor_hash(*release);
+    if (!in_use.empty() && is_own(release) && received.contains(hash) && !in_use.contains(hash))
+      stuck_since = std::min(stuck_since, release->revision);
+  }
+  contract::InstanceReport applied{.state = ReportedState::applied},
+      refused{.state = ReportedState::refused, .reason = request.refusal_reason};
+  for (const ReleasePtr& release : releases) {
+    const std::string hash = release_cursor_hash(*release);
+    const contract::ReportedConfig config{.address = release->address_text, .revision = release->revision};
+    if (in_use.contains(hash) && !(misses_config && is_own(release))) {
+      applied.configs.push_back(config);
+    } else if (received.contains(hash) && (is_own(release) || release->revision <= stuck_since)) {
+      refused.configs.push_back(config);
+    }
+  }
+  for (const contract::InstanceReport* report : {&applied, &refused})
+    if (!report->configs.empty()) TRYV(report_instance(services, ctx, requester, *report));
+  return {};
+}
+
+}  // namespace cc::service

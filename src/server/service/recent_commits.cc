@@ -1,0 +1,34 @@
+#include "server/service/recent_commits.h"
+
+#include <ranges>
+#include <utility>
+
+namespace cc::service {
+
+void RecentCommits::add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> touched) {
+  constexpr std::size_t kMaxBatches = 64;
+  latest_revision_ = to_revision;
+  if (!touched) return batches_.clear();
+  if (to_revision <= from_revision) return;
+  if (batches_.size() == kMaxBatches) batches_.pop_front();
+  batches_.push_back({.from_revision = from_revision, .to_revision = to_revision, .touched = std::move(touched)});
+}
+
+std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revision revision, const identity::Caller& caller) const {
+  if (revision < (batches_.empty() ? latest_revision_ : batches_.front().from_revision)) return std::nullopt;
+  ChangedResourceSet visible;
+  for (const Batch& batch : batches_ | std::views::reverse) {
+    if (batch.to_revision <= revision) break;
+    if (batch.touched->is_all_changed()) return std::nullopt;
+    for (const ChangedResource& item : batch.touched->items()) {
+      // Such a kind can be that of an object which the caller may not see.
+      if (item.application.empty() && !caller.has_permission(Permission::read)) return std::nullopt;
+      const Permission needed = item.kind == "draft" ? Permission::read_draft : Permission::read;
+      if (item.application.empty() || caller.has_permission(needed, item.environment, item.application))
+        visible.add(item.kind, item.environment, item.application);
+    }
+  }
+  return visible.is_all_changed() ? std::nullopt : std::optional(visible.items());
+}
+
+}  // namespace cc::service

@@ -1,0 +1,191 @@
+#include "server/service/response_cache.h"
+
+#include <atomic>
+#include <future>
+#include <thread>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/use_future.hpp>
+#include <gmock/gmock.h>
+
+#include "server/service/response_queue.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+Release release_for_key() {
+  Release release;
+  release.address_text = "dev/shop/default/a";
+  release.etag = "\"7\"";
+  return release;
+}
+
+ResponseKey make_release_key(const Release& release) {
+  return ResponseKey("form").add_source(&release);
+}
+
+TEST(AnswerKey, TellsApartTextsThatAreEqualWhenJoined) {
+  EXPECT_NE(ResponseKey("a").add_parameter("bc"), ResponseKey("ab").add_parameter("c"));
+  EXPECT_NE(ResponseKey("a").add_parameter("").add_parameter("b"), ResponseKey("a").add_parameter("b").add_parameter(""));
+  EXPECT_NE(ResponseKey("a").add_sources(ResponseKey("b")).add_parameter("c"), ResponseKey("a").add_sources(ResponseKey("b").add_parameter("c")));
+}
+
+TEST(AnswerKey, GivesVariantsOfAConfigTheirOwnNames) {
+  const ResponseKey plain = make_release_key(release_for_key());
+  EXPECT_FALSE(plain.has_secrets());
+  for (bool Release::* const flag : {static_cast<bool Release::*>(&Release::secret), &Release::is_revealed}) {
+    Release release = release_for_key();
+    release.*flag = true;
+    EXPECT_NE(make_release_key(release).name(), plain.name());
+    EXPECT_TRUE(ResponseKey("outer").add_sources(make_release_key(release)).has_secrets());
+  }
+  Release gray = release_for_key();
+  gray.etag = "\"7-g5\"";
+  EXPECT_NE(make_release_key(gray).name(), plain.name());
+}
+
+TEST(AnswerKey, HasAnotherVersionForAnotherContentWithTheSameRevision) {
+  Release restored = release_for_key();
+  restored.md5 = "other";
+  EXPECT_EQ(make_release_key(restored).name(), make_release_key(release_for_key()).name());
+  EXPECT_NE(make_release_key(restored), make_release_key(release_for_key()));
+}
+
+class ResponseCacheTest : public testing::Test {
+ protected:
+  static Task<Result<CachedResponsePtr>> fetch(ServiceContext& services, std::string owner, ResponseKey key, std::uint64_t work,
+                                     ResponseBuilder make) {
+    co_return co_await get_or_build_response(services, identity::Owner::from_user(owner), key, work, make);
+  }
+  CachedResponsePtr get(const std::string& owner, const ResponseKey& key, std::size_t size = 10) {
+    return node
+        .run(fetch(node.context(), owner, key, 0,
+                 [&] {
+                   ++builds;
+                   return CachedResponse{std::string(size, 'x')};
+                 }))
+        .value();
+  }
+  // Counts, and returns after `finish`.
+  ResponseBuilder slowly() {
+    return [this] {
+      ++builds;
+      finished.wait();
+      return CachedResponse{"slow"};
+    };
+  }
+  ResponseCache& cache() { return node.context().response_cache; }
+
+  std::atomic<int> builds = 0;
+  std::promise<void> finish;
+  std::shared_future<void> finished = finish.get_future();
+  TestNode node;
+};
+
+TEST_F(ResponseCacheTest, MakesAnAnswerOnceForEachVersion) {
+  const ResponseKey first = ResponseKey("a").add_version(1), second = ResponseKey("a").add_version(2);
+  EXPECT_EQ(find_cached_response(node.context(), first), nullptr);
+  const CachedResponsePtr response = get("ann", first);
+  EXPECT_EQ(get("bob", first), response);
+  EXPECT_EQ(find_cached_response(node.context(), first), response);
+  const std::uint64_t bytes = cache().stats().bytes;
+
+  EXPECT_EQ(find_cached_response(node.context(), second), nullptr);
+  EXPECT_NE(get("ann", second), response);
+  EXPECT_EQ(builds, 2);
+  EXPECT_EQ(cache().stats().bytes, bytes) << "the second version replaces the first";
+  EXPECT_EQ(cache().stats().hits, 2U);
+  EXPECT_EQ(cache().stats().misses, 2U);
+}
+
+TEST_F(ResponseCacheTest, KeepsTheErrorOfAnAnswerThatCannotBeMade) {
+  const ResponseBuilder fails = [&]() -> Result<CachedResponse> {
+    ++builds;
+    return fail(Code::invalid_argument, "a cycle");
+  };
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(node.run(fetch(node.context(), "ann", ResponseKey("a"), 0, fails)).error().message, "a cycle");
+  EXPECT_EQ(builds, 1);
+  EXPECT_EQ(find_cached_response(node.context(), ResponseKey("a")), nullptr);
+}
+
+TEST_F(ResponseCacheTest, RequestsOfAllThreadsWaitForOneMakerAndBlockNoThread) {
+  const auto first = node.start(fetch(node.context(), "ann", ResponseKey("a"), kLargeResponseBytes, slowly()));
+  node.run_until([&] { return builds == 1; });
+  const auto second = node.start(fetch(node.context(), "bob", ResponseKey("a"), kLargeResponseBytes, slowly()));
+  node.run_until_idle();
+
+  asio::io_context io;
+  const ServiceSettings& settings = node.context();
+  const SharedDependencies& parts = node.context();
+  ServiceContext other{settings, parts, io, node.view(), node.context().user_directory};
+  auto third = asio::co_spawn(io, fetch(other, "cat", ResponseKey("a"), kLargeResponseBytes, slowly()), asio::use_future);
+  io.poll();  // returns although the request waits
+  EXPECT_FALSE(second->done());
+  finish.set_value();
+  const CachedResponsePtr response = first->value().value();
+  io.run();
+  EXPECT_EQ(second->value().value(), response);
+  EXPECT_EQ(third.get().value(), response);
+  EXPECT_EQ(builds, 1);
+}
+
+TEST_F(ResponseCacheTest, AnotherRequestMakesTheAnswerWhenItsMakerFails) {
+  const auto first = node.start(fetch(node.context(), "ann", ResponseKey("a"), kLargeResponseBytes, [&]() -> CachedResponse {
+    (void)slowly()();
+    throw std::bad_alloc();
+  }));
+  node.run_until([&] { return builds == 1; });
+  const auto second = node.start(fetch(node.context(), "bob", ResponseKey("a"), kLargeResponseBytes, slowly()));
+  node.run_until_idle();
+  finish.set_value();
+  EXPECT_FALSE(first->value());
+  EXPECT_EQ(second->value().value()->bytes, "slow");
+}
+
+TEST_F(ResponseCacheTest, ARequestInTheQueueOfOneCallerDelaysNoOtherCaller) {
+  const auto running = node.start(fetch(node.context(), "eve", ResponseKey("other"), kLargeResponseBytes, slowly()));
+  node.run_until([&] { return builds == 1; });
+  const auto queued = node.start(fetch(node.context(), "eve", ResponseKey("a"), kLargeResponseBytes, slowly()));
+  node.run_until_idle();
+  const CachedResponsePtr response = get("ann", ResponseKey("a"));
+  finish.set_value();
+  EXPECT_TRUE(running->value());
+  EXPECT_EQ(queued->value().value(), response);
+}
+
+TEST_F(ResponseCacheTest, EndlessRequestsOfOneCallerReplaceOnlyItsOwnAnswers) {
+  const std::size_t size = cache().max_entry_bytes() / 4;
+  for (int i = 0; i < 8; ++i)
+    get("ann", ResponseKey("ann").add_parameter(std::to_string(i)), size);
+  get("eve", ResponseKey("popular"), size);
+  for (int i = 0; i < 200; ++i) {
+    get("eve", ResponseKey("eve").add_parameter(std::to_string(i)), size);
+    ASSERT_NE(find_cached_response(node.context(), ResponseKey("popular")), nullptr);
+    ASSERT_LE(cache().stats().bytes, cache().stats().max_bytes);
+  }
+  EXPECT_GT(cache().stats().evictions, 150U);
+  for (int i = 0; i < 8; ++i)
+    EXPECT_NE(find_cached_response(node.context(), ResponseKey("ann").add_parameter(std::to_string(i))), nullptr);
+}
+
+TEST_F(ResponseCacheTest, CountsTheKeyAndKeepsNoAnswerThatIsTooLarge) {
+  get("ann", ResponseKey(std::string(5000, 'k')));
+  const std::uint64_t bytes = cache().stats().bytes;
+  EXPECT_GT(bytes, 5000U);
+  EXPECT_EQ(get("ann", ResponseKey("a"), cache().max_entry_bytes())->bytes.size(), cache().max_entry_bytes());
+  EXPECT_EQ(cache().stats().bytes, bytes);
+}
+
+TEST_F(ResponseCacheTest, NoticesDroppedAnswersThatClientsStillReceive) {
+  std::vector<CachedResponsePtr> being_sent;
+  for (std::uint64_t version = 0; version < 40; ++version)
+    being_sent.push_back(get("eve", ResponseKey("a").add_version(version), cache().max_entry_bytes() / 2));
+  EXPECT_TRUE(cache().is_overcommitted());
+  being_sent.clear();
+  EXPECT_FALSE(cache().is_overcommitted());
+}
+
+}  // namespace
+}  // namespace cc::service

@@ -1,0 +1,72 @@
+#include "server/service/response_key.h"
+
+#include <array>
+#include <bit>
+
+#include "model/gray.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kKeyReserveBytes = 256;  // bytes
+
+template <class Number>
+void append_key_number(std::string& out, Number number) {
+  const auto bytes = std::bit_cast<std::array<char, sizeof(Number)>>(number);
+  out.append(bytes.data(), bytes.size());
+}
+
+void append_key_text(std::string& out, std::string_view text) {
+  append_key_number(out, static_cast<std::uint32_t>(text.size()));
+  out += text;
+}
+
+}  // namespace
+
+ResponseKey::ResponseKey(std::string_view kind) {
+  name_.reserve(kKeyReserveBytes);
+  version_.reserve(kKeyReserveBytes);
+  add_parameter(kind);
+}
+
+ResponseKey& ResponseKey::add_parameter(std::string_view parameter) {
+  append_key_text(name_, parameter);
+  return *this;
+}
+
+ResponseKey& ResponseKey::add_source(const Release* release) {
+  if (release == nullptr) return add_parameter("");
+  has_secrets_ = has_secrets_ || release->secret || release->is_revealed;
+  // The variants of a config that different callers get at the same time.
+  add_parameter(release->address_text).add_parameter(release->gray_name).add_parameter(has_gray_etag(*release) ? std::string_view(release->etag) : "");
+  name_ += static_cast<char>(int{release->secret} | int{release->is_revealed} << 1);
+  // The entity tag alone identifies a release. The checksum also tells it from one of the time before a restore.
+  add_version(release->etag).add_version(release->md5);
+  append_key_number(version_,
+                    std::array<std::uint64_t, 5>{release->number, release->create_revision, release->flags,
+                                                 static_cast<std::uint64_t>(release->format),
+                                                 static_cast<std::uint64_t>(release->time.time_since_epoch().count())});
+  return *this;
+}
+
+ResponseKey& ResponseKey::add_sources(const ResponseKey& sources) {
+  has_secrets_ = has_secrets_ || sources.has_secrets_;
+  return add_parameter(sources.name_).add_version(sources.version_);
+}
+
+ResponseKey& ResponseKey::add_version(std::string_view text) {
+  append_key_text(version_, text);
+  return *this;
+}
+
+ResponseKey& ResponseKey::add_version(std::uint64_t number) {
+  append_key_number(version_, number);
+  return *this;
+}
+
+ResponseKey& ResponseKey::mark_secret() {
+  has_secrets_ = true;
+  return add_parameter("secret");
+}
+
+}  // namespace cc::service

@@ -1,0 +1,93 @@
+#include "server/service/response_queue.h"
+
+#include <algorithm>
+#include <chrono>
+#include <new>
+#include <optional>
+
+#include <boost/asio/as_tuple.hpp>
+#include <boost/asio/deferred.hpp>
+
+#include "server/service/context.h"
+#include "server/service/errors.h"
+#include "server/service/run_on_worker.h"
+
+namespace cc::service {
+
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner)
+    : ResponseQueueTicket(services, owner, services.response_queues) {}
+
+ResponseQueueTicket::ResponseQueueTicket(ServiceContext& services, const identity::Owner& owner, ResponseQueues& queues)
+    : services_(services),
+      queues_(queues),
+      queue_(queues.try_emplace(owner).first),
+      timer_(queue_->second.emplace(queue_->second.end(), services.io)) {}
+
+ResponseQueueTicket::~ResponseQueueTicket() {
+  queue_->second.erase(timer_);
+  if (queue_->second.empty()) {
+    queues_.erase(queue_);
+  } else {
+    queue_->second.front().cancel();
+  }
+}
+
+Task<Result<>> ResponseQueueTicket::wait(SteadyTime deadline) {
+  if (!is_first()) {
+    has_waited_ = true;
+    timer_->expires_after(deadline - services_.clock.now());
+    co_await timer_->async_wait(asio::as_tuple(asio::deferred));
+  }
+  if (!is_first()) co_return fail(errors::LargeResponseQueueTimeout{});
+  co_return Result<>{};
+}
+
+Task<Result<>> ResponseQueueTicket::wait_and_yield(SteadyTime deadline) {
+  CO_TRYV(co_await wait(deadline));
+  co_await asio::post(services_.io, asio::use_awaitable);
+  co_return Result<>{};
+}
+
+Task<Result<>> ResponseQueueTicket::run(std::function<void()> job) {
+  Result<> result;
+  const auto work = [&] {
+    try {
+      job();
+    } catch (const std::bad_alloc&) {
+      result = fail(out_of_memory_error());
+    }
+  };
+  co_await services_.workers.run(WorkKind::read, queue_->first, work, {}, has_waited_);
+  co_return result;
+}
+
+void CpuBudget::run(const Clock& clock, const identity::Owner& owner, const std::function<void()>& job) {
+  constexpr int kCostFactor = 200;
+  constexpr std::size_t kMinSweepThreshold = 1024;
+  constexpr std::chrono::minutes kMaxDebt{1};
+  const SteadyTime start = clock.now();
+  job();
+  const SteadyTime now = clock.now();
+  if (refilled_at_.size() >= sweep_threshold_) {
+    std::erase_if(refilled_at_, [&](const auto& entry) { return entry.second <= now; });
+    sweep_threshold_ = std::max(kMinSweepThreshold, 2 * refilled_at_.size());
+  }
+  SteadyTime& refilled_at = refilled_at_[owner];
+  refilled_at = std::min<SteadyTime>(std::max(refilled_at, start) + kCostFactor * (now - start), now + kMaxDebt);
+}
+
+bool CpuBudget::is_exhausted(const Clock& clock, const identity::Owner& owner) const {
+  const auto found = refilled_at_.find(owner);
+  return found != refilled_at_.end() && found->second > clock.now() + std::chrono::seconds(1);
+}
+
+Task<Result<>> run_with_cpu_budget(ServiceContext& services, const RequestContext& ctx, std::function<void()> job) {
+  const identity::Owner owner = ctx.owner();
+  std::optional<ResponseQueueTicket> ticket;
+  if (services.cpu_budget.is_exhausted(services.clock, owner))
+    CO_TRYV(co_await ticket.emplace(services, owner).wait_and_yield(ctx.deadline));
+  services.cpu_budget.run(services.clock, owner, job);
+  co_return Result<>{};
+}
+
+}  // namespace cc::service

@@ -1,0 +1,65 @@
+#include "server/service/response_queue.h"
+
+#include <chrono>
+#include <functional>
+#include <future>
+#include <string>
+#include <utility>
+
+#include <gmock/gmock.h>
+
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+Task<Result<>> run_in_turn(ServiceContext& services, identity::Owner owner, SteadyTime deadline, std::function<void()> job) {
+  ResponseQueueTicket turn(services, owner);
+  CO_TRYV(co_await turn.wait(deadline));
+  co_return co_await turn.run(std::move(job));
+}
+
+TEST(ResponseWork, GivesEachOwnerOnePlaceOnTheWorkers) {
+  TestNode node;
+  const auto ann = identity::Owner::from_user("ann"), bob = identity::Owner::from_user("bob");
+  const SteadyTime now = node.clock().now(), later = now + std::chrono::minutes(1);
+  std::promise<void> finish;
+  const std::future<void> finished = finish.get_future();
+  const auto first = node.start(run_in_turn(node.context(), ann, later, [&] { finished.wait(); }));
+  const auto second = node.start(run_in_turn(node.context(), ann, later, [] {}));
+  const auto refused = node.run(run_in_turn(node.context(), ann, now, [] {}));
+  EXPECT_TRUE(!refused && refused.error().code == Code::timeout);
+  EXPECT_TRUE(node.run(run_in_turn(node.context(), bob, later, [] {}))) << "another owner does not wait";
+  EXPECT_FALSE(second->done());
+  finish.set_value();
+  EXPECT_TRUE(first->value());
+  EXPECT_TRUE(second->value());
+  EXPECT_TRUE(node.context().response_queues.empty());
+}
+
+TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
+  TestNode node;
+  ServiceContext& services = node.context();
+  const RequestContext busy = node.admin_context(), other = node.anonymous_context();
+  ASSERT_TRUE(node.run(run_with_cpu_budget(services, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
+  ASSERT_TRUE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
+  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), other.owner()));
+
+  std::string order;
+  TaskGroup requests(services.io.get_executor());
+  const auto request = [](ServiceContext& on, const RequestContext& by, std::string& out, char name) -> Task<> {
+    EXPECT_TRUE(co_await run_with_cpu_budget(on, by, [&] { out += name; }));
+  };
+  for (int i = 0; i < 3; ++i)
+    requests.spawn("busy", request(services, busy, order, 'b'));
+  requests.spawn("other", request(services, other, order, 'o'));
+  node.run_until([&] { return requests.size() == 0; });
+  EXPECT_LE(order.find('o'), 1u) << order;
+  EXPECT_EQ(order.size(), 4u);
+
+  node.clock().advance(std::chrono::seconds(1));
+  EXPECT_FALSE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));
+}
+
+}  // namespace
+}  // namespace cc::service

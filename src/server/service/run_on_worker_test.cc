@@ -1,0 +1,254 @@
+#include "server/service/run_on_worker.h"
+
+#include <sys/resource.h>
+
+#include <latch>
+
+#include <gmock/gmock.h>
+
+#include "base/error_matchers.h"
+#include "server/identity/password.h"
+#include "server/service/access/login.h"
+#include "server/service/access/users.h"
+#include "server/service/cluster/status.h"
+#include "server/service/configs/configs.h"
+#include "server/service/test_node.h"
+
+namespace cc::service {
+namespace {
+
+using namespace std::chrono_literals;
+
+class RunOnWorkerTest : public testing::Test {
+ protected:
+  using Running = std::shared_ptr<TestNode::TaskHandle<Result<int>>>;
+
+  ~RunOnWorkerTest() override {
+    if (!released_) release();
+  }
+
+  // A job that counts how often it was started.
+  auto count() {
+    return [this](const Deadline&) -> Result<int> { return ++begun; };
+  }
+  Running start(WorkKind kind, const RequestContext& by) { return node.start(run_on_worker(node.context(), by, kind, count())); }
+
+  // Occupies all threads for searches until release(). That takes two callers.
+  void occupy_searches() {
+    static_assert(WorkerPools::kScanThreads == 2);
+    for (const RequestContext* by : {&ctx, &stranger}) {
+      occupants.push_back(node.start(run_on_worker(node.context(), *by, WorkKind::scan, [this](const Deadline&) {
+        occupied.count_down();
+        held.wait();
+        return Result<int>(0);
+      })));
+    }
+    occupied.wait();
+  }
+  void release() {
+    released_ = true;
+    held.count_down();
+    for (const auto& task : occupants)
+      static_cast<void>(task->value());
+  }
+
+  TestNode node;
+  RequestContext ctx = node.admin_context(), stranger = node.anonymous_context();
+  std::atomic<int> begun = 0;
+  std::latch occupied{WorkerPools::kScanThreads}, held{1};
+  std::vector<Running> occupants;
+
+ private:
+  bool released_ = false;
+};
+
+TEST_F(RunOnWorkerTest, ReturnsTheResultOfTheJob) {
+  EXPECT_EQ(node.run(run_on_worker(node.context(), ctx, WorkKind::parse, count())).value(), 1);
+  const auto failed = node.run(run_on_worker(node.context(), ctx, WorkKind::parse,
+                                         [](const Deadline&) -> Result<int> { return fail(Code::conflict, "no"); }));
+  EXPECT_EQ(failed.error().message, "no");
+}
+
+TEST_F(RunOnWorkerTest, ChecksumDoesNotWaitForSearches) {
+  occupy_searches();
+  EXPECT_TRUE(node.run(node_status(node.context(), ctx, {.include_checksum = true})).value().checksum);
+}
+
+TEST_F(RunOnWorkerTest, DoesNotStartAJobAfterItsDeadline) {
+  occupy_searches();
+  const auto late = start(WorkKind::scan, ctx);
+  RequestContext patient = ctx;
+  patient.deadline = node.clock().now() + 2min;
+  const auto in_time = start(WorkKind::scan, patient);
+  node.clock().advance(1min);
+  release();
+  const auto refused = late->value();
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::timeout);
+  EXPECT_THAT(refused.error(), HasReason("expired_before_start"));
+  EXPECT_TRUE(in_time->value());
+  EXPECT_EQ(begun, 1);
+}
+
+TEST_F(RunOnWorkerTest, EndsAWaitingRequestAtItsDeadline) {
+  occupy_searches();
+  RequestContext hurried = ctx, in_pool = node.anonymous_context();
+  hurried.deadline = in_pool.deadline = node.clock().now() + 1ms;
+  in_pool.client_ip = "192.0.2.99";
+  EXPECT_EQ(start(WorkKind::scan, hurried)->value().error().code, Code::timeout);
+  EXPECT_EQ(start(WorkKind::scan, in_pool)->value().error().code, Code::timeout);
+  release();
+  EXPECT_EQ(start(WorkKind::scan, ctx)->value().value(), 1) << "they were never started";
+}
+
+TEST_F(RunOnWorkerTest, GivesAllKeysOfAnOwnerOneShare) {
+  std::vector<RequestContext> by_keys(2, ctx);
+  for (RequestContext& owner_ctx : by_keys) {
+    owner_ctx.caller =
+        std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
+                                                                  .name = "key:" + std::to_string(occupants.size()),
+                                                                  .key_owner = identity::Owner::from_user("ann")});
+    occupants.push_back(node.start(run_on_worker(node.context(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
+      held.wait();
+      return 0;
+    })));
+  }
+  EXPECT_TRUE(start(WorkKind::parse, ctx)->value());
+  release();
+}
+
+TEST_F(RunOnWorkerTest, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
+  std::vector<RequestContext> owners(4, ctx);
+  for (RequestContext& owner_ctx : owners) {
+    owner_ctx.caller = std::make_shared<const identity::Caller>(
+        identity::Caller{.kind = identity::Caller::Kind::access_key,
+                         .name = "key:1",
+                         .key_owner = identity::Owner::from_user(std::to_string(occupants.size()))});
+    occupants.push_back(node.start(run_on_worker(node.context(), owner_ctx, WorkKind::read, [this](const Deadline&) -> Result<int> {
+      held.wait();
+      return 0;
+    })));
+  }
+  EXPECT_TRUE(start(WorkKind::read, ctx)->value());
+  release();
+}
+
+TEST_F(RunOnWorkerTest, RunsTheJobsOfOneRequestAtTheUsualPriority) {
+  const auto priority = [](const Deadline&) -> Result<int> { return ::getpriority(PRIO_PROCESS, 0); };
+  for (int i = 0; i < 500; ++i)
+    ASSERT_EQ(node.start(run_on_worker(node.context(), ctx, WorkKind::parse, priority))->value().value(), *priority({}));
+}
+
+TEST_F(RunOnWorkerTest, DoesNotStartTheJobOfADisconnectedClient) {
+  occupy_searches();
+  const auto left = start(WorkKind::scan, ctx);
+  left->cancel();
+  node.run_until_idle();
+  release();
+  node.run_until([&] { return left->done(); });
+  EXPECT_EQ(begun, 0);
+}
+
+TEST_F(RunOnWorkerTest, StopsARunningJobWhenItsClientDisconnects) {
+  std::latch started(1);
+  const auto left = node.start(run_on_worker(node.context(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
+    started.count_down();
+    while (!deadline.is_expired())
+      std::this_thread::yield();
+    return 0;
+  }));
+  started.wait();
+  left->cancel();
+  node.run_until([&] { return left->done(); });
+}
+
+TEST_F(RunOnWorkerTest, StopsARunningJobAtItsDeadline) {
+  std::latch started(1);
+  const auto late = node.start(run_on_worker(node.context(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
+    started.count_down();
+    while (!deadline.is_expired())
+      std::this_thread::yield();
+    return 7;
+  }));
+  started.wait();
+  node.clock().advance(1min);
+  EXPECT_EQ(late->value().value(), 7);
+}
+
+TEST_F(RunOnWorkerTest, StopsASlowSearch) {
+  for (int i = 0; i < 200; ++i) {  // longer than SQLite runs between two checks of the time limit
+    ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(),
+                                 {.address = ConfigAddress::parse("dev/shop/default/" + std::to_string(i)).value(),
+                                  .content = "x",
+                                  .format = Format::text,
+                                  .comment = {},
+                                  .expected = {}})));
+  }
+  const auto slow = node.run(query_state(node.context(), ctx, WorkKind::scan, [&](const state::Queries& queries) {
+    const auto visible = [&](const ConfigAddress&) {
+      node.clock().advance(1s);
+      return false;
+    };
+    return queries.list_configs({}, {}, visible);
+  }));
+  ASSERT_FALSE(slow);
+  EXPECT_EQ(slow.error().code, Code::timeout);
+  EXPECT_TRUE(node.run(list_configs(node.context(), node.admin_context(), {}, {}))) << "the connection works on";
+}
+
+TEST_F(RunOnWorkerTest, RunsOtherRequestsDuringSlowSearches) {
+  ASSERT_TRUE(
+      node.run(put_user(node.context(), ctx, {.name = "ann", .display_name = {}, .password = "password of ann"})));
+  occupy_searches();
+  const RequestContext nobody = node.anonymous_context();
+  node.clock().advance(1ms);
+  EXPECT_TRUE(node.run(log_in(node.context(), nobody, "ann", "password of ann")));
+  EXPECT_TRUE(node.run(publish(node.context(), node.admin_context(),
+                               {.address = ConfigAddress::parse("dev/shop/default/large.txt").value(),
+                                .content = std::string(100'000, 'x'),
+                                .format = Format::text,
+                                .comment = {},
+                                .expected = {}})));
+  EXPECT_EQ(node.run(read_release(node.context(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1)).error().code,
+            Code::not_found);
+}
+
+TEST_F(RunOnWorkerTest, RejectsJobsOfOneKindBeyondItsQueue) {
+  occupy_searches();
+  std::vector<Running> waiting;
+  for (int i = 0; i < 1000 && (waiting.empty() || !waiting.back()->done()); ++i)
+    waiting.push_back(start(WorkKind::scan, ctx));
+  ASSERT_TRUE(waiting.back()->done());
+  const auto refused = waiting.back()->value();
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::exhausted);
+  EXPECT_EQ(refused.error().details, R"({"retry_after_seconds":1})");
+  EXPECT_TRUE(start(WorkKind::query, ctx)->value());
+  release();
+  for (const auto& task : waiting)
+    node.run_until([&] { return task->done(); });
+  EXPECT_TRUE(start(WorkKind::scan, ctx)->value()) << "there is room again";
+}
+
+TEST_F(RunOnWorkerTest, ServesOthersWhileOneCallerHasFilledTheQueue) {
+  const auto slow = [this](const Deadline&) -> Result<int> {
+    held.wait();
+    return 0;
+  };
+  for (int i = 0; i < 1000 && (occupants.empty() || !occupants.back()->done()); ++i)
+    occupants.push_back(node.start(run_on_worker(node.context(), ctx, WorkKind::parse, slow)));
+  ASSERT_TRUE(occupants.back()->done());
+  EXPECT_EQ(occupants.back()->value().error().code, Code::exhausted);
+  occupants.pop_back();
+  EXPECT_TRUE(start(WorkKind::parse, stranger)->value());
+}
+
+TEST_F(RunOnWorkerTest, ReturnsAnErrorIfMemoryIsExhausted) {
+  const auto response = node.run(
+      run_on_worker(node.context(), ctx, WorkKind::parse, [](const Deadline&) -> Result<int> { throw std::bad_alloc(); }));
+  ASSERT_FALSE(response);
+  EXPECT_EQ(response.error().code, Code::exhausted);
+}
+
+}  // namespace
+}  // namespace cc::service

@@ -1,0 +1,188 @@
+#include "server/service/scopes/mappings.h"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/text/text.h"
+#include "model/name_validation.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/instances/instance_queries.h"
+#include "server/service/instances/instance_tracking.h"
+#include "server/service/reads/config_lookup.h"
+#include "server/service/scopes/scopes.h"
+#include "server/service/reads/property_sources.h"
+#include "server/service/reads/readable_configs.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+namespace {
+
+Result<> authorize_mapping(ServiceContext& services, const RequestContext& ctx, AuditAction action, MappingKind kind,
+                           std::string_view name) {
+  return authorize(services, ctx, Permission::manage_environments, action, fmt::format("{}/{}", to_string(kind), name));
+}
+
+// The names of clusters and configs among the targets that the caller knows from no config. They refer to `mappings`.
+std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const ServiceContext& services,
+                                                                   const identity::Caller& caller,
+                                                                   const std::vector<Mapping>& mappings) {
+  std::set<std::pair<MappingKind, std::string_view>> foreign;
+  if (caller.has_permission(Permission::read)) return foreign;
+  // An import must know where to put configs that do not exist yet.
+  const bool imports = caller.has_permission_anywhere(Permission::edit_draft);
+  for (const Mapping& mapping : mappings) {
+    if (mapping.kind == MappingKind::spring_label || (mapping.kind == MappingKind::nacos_data_id && !imports))
+      foreign.emplace(mapping.kind, mapping.target);
+  }
+  if (foreign.empty()) return foreign;
+  for (const view::PackedReleasePtr& release : list_readable_configs(services.view, caller, "")) {
+    const AddressParts parts = split_address(release->address());
+    foreign.erase({MappingKind::spring_label, parts.cluster});
+    foreign.erase({MappingKind::nacos_data_id, parts.name});
+  }
+  return foreign;
+}
+
+// Repeats the requests of instances with other mappings.
+class MappingSimulator {
+ public:
+  MappingSimulator(ServiceContext& services, const RequestContext& ctx) : services_(services), ctx_(ctx) {}
+
+  // The key of the config that the instance gets in the place of its own; "" if it gets none.
+  Task<std::string> resolve(const MergedInstance& instance, const NameMappings& mappings) {
+    const RequestedNames& sent = instance.requested_names;
+    ConfigAddress address = ConfigAddress::from_parts(split_address(instance.address));
+    if (instance.protocol == "nacos") {
+      const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
+      address = mappings.resolve_nacos_address(either(sent.tenant, address.environment), either(sent.group, address.application),
+                                  either(sent.data_id, address.name));
+    } else if (!sent.label.empty()) {
+      address.cluster = mappings.resolve(MappingKind::spring_label, sent.label);
+      auto [it, is_new] = clusters_.try_emplace({address.environment, sent.applications, address.cluster});
+      if (is_new) {
+        const std::vector<std::string> applications = parse_name_list(sent.applications);
+        it->second = co_await is_cluster_served(services_, ctx_, address.environment, applications, address.cluster);
+      }
+      if (!it->second) co_return "";
+      if (!is_published(address)) address.cluster = kDefaultCluster;
+    } else if (!sent.datacenter.empty() && std::ranges::count(mappings.datacenters(), sent.datacenter) == 0) {
+      co_return "";
+    }
+    co_return is_published(address) && can_get(instance, address.to_string()) ? address.to_string() : "";
+  }
+
+ private:
+  bool is_published(const ConfigAddress& address) const {
+    const view::PackedRelease* const release = services_.view.find_packed(address.to_string());
+    return release != nullptr && !release->deleted();
+  }
+
+  bool can_get(const MergedInstance& instance, const std::string& address) {
+    const view::PackedRelease& release = *services_.view.find_packed(address);
+    if (address == instance.address) return true;
+    if (instance.is_anonymous) return !release.secret();
+    auto [it, is_new] = callers_.try_emplace(instance.owner);
+    if (is_new) it->second = services_.user_directory->find_caller_by_name(instance.owner, services_.clock.wall_time());
+    return it->second && can_read_content(*it->second, release);
+  }
+
+  ServiceContext& services_;
+  const RequestContext& ctx_;
+  std::map<std::tuple<std::string, std::string, std::string>, bool> clusters_;  // results of is_cluster_served()
+  std::map<std::string, identity::CallerPtr> callers_;
+};
+
+}  // namespace
+
+Result<std::vector<Mapping>> list_mappings(ServiceContext& services, const RequestContext& ctx) {
+  TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::mapping_list));
+  const std::vector<Mapping> all_mappings = services.mappings->list();
+  const auto foreign = foreign_targets(services, *ctx.caller, all_mappings);
+  std::vector<Mapping> mappings = all_mappings;
+  std::erase_if(mappings, [&](const Mapping& mapping) {
+    if (foreign.contains({mapping.kind, mapping.target})) return true;
+    // It could be the name of a secret config.
+    if (mapping.kind == MappingKind::nacos_data_id && ctx.caller->kind == identity::Caller::Kind::anonymous) return true;
+    const auto target_if = [&](MappingKind kind) { return mapping.kind == kind ? std::string_view(mapping.target) : ""; };
+    return !ctx.caller->has_permission_anywhere(Permission::read, target_if(MappingKind::nacos_namespace),
+                                       target_if(MappingKind::nacos_group));
+  });
+  return mappings;
+}
+
+Task<Result<CommitResult>> put_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping) {
+  CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_put, mapping.kind, mapping.name));
+  CO_TRYV(validate(mapping));
+  CO_TRYV(validate_nfc(mapping.target, "target"));
+  log::Command command;
+  log::PutMapping& payload = *command.mutable_put_mapping();
+  payload.set_kind(std::string(to_string(mapping.kind)));
+  payload.set_name(std::move(mapping.name));
+  payload.set_target(std::move(mapping.target));
+  co_return co_await commit_command(services, ctx, std::move(command));
+}
+
+Task<Result<CommitResult>> delete_mapping(ServiceContext& services, const RequestContext& ctx, MappingKind kind, std::string name) {
+  CO_TRYV(authorize_mapping(services, ctx, AuditAction::mapping_delete, kind, name));
+  CO_TRYV(validate_mapping_name(kind, name));
+  log::Command command;
+  log::DeleteMapping& payload = *command.mutable_delete_mapping();
+  payload.set_kind(std::string(to_string(kind)));
+  payload.set_name(std::move(name));
+  co_return co_await commit_command(services, ctx, std::move(command));
+}
+
+Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services, const RequestContext& ctx, Mapping mapping) {
+  constexpr std::size_t kPageSize = 1000, kMaxLosses = 1000, kMaxListedInstances = 5;
+  const auto current = services.mappings;
+  const NameMappings changed = current->with_mapping(mapping);
+  contract::MappingPreview preview;
+  if (changed == *current) co_return preview;
+  MappingSimulator simulator(services, ctx);
+  std::map<std::pair<std::string, std::string>, contract::MappingImpact> losses;
+  InstanceRange range{.address = "", .is_prefix = true};
+  do {
+    CO_TRY(const InstancePage page, co_await list_instances(services, ctx, range, kPageSize));
+    if (page.is_warming_up || !page.missing_nodes.empty()) preview.instances_incomplete = true;
+    for (const MergedInstance& instance : page.items) {
+      const std::string replacement = co_await simulator.resolve(instance, changed);
+      if (replacement == instance.address) continue;
+      // It is still listed for a config that an earlier change has taken away.
+      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.address) continue;
+      if (losses.size() == kMaxLosses && !losses.contains({instance.address, replacement})) {
+        preview.instances_incomplete = true;
+        continue;
+      }
+      contract::MappingImpact& loss = losses[{instance.address, replacement}];
+      if (loss.instance_count++ == 0) std::tie(loss.address, loss.replacement_address) = std::tie(instance.address, replacement);
+      if (loss.instance_count <= kMaxListedInstances) loss.instances.push_back(escape_unprintable(instance.member_name(), services.limits.max_name_bytes));
+    }
+    range.cursor = page.next_cursor;
+  } while (!range.cursor.empty());
+  for (auto& [keys, loss] : losses)
+    preview.impacts.push_back(std::move(loss));
+  co_return preview;
+}
+
+Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
+                               const std::vector<std::string>& applications, const std::string& cluster) {
+  if (cluster.empty() || cluster == kDefaultCluster || is_default_branch(cluster)) co_return true;
+  for (const std::string& application : applications) {
+    if (!services.view.list(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty()) co_return true;
+  }
+  for (const std::string& application : applications) {
+    const auto clusters = co_await list_clusters(services, ctx, environment, application, {});
+    if (clusters && std::ranges::find(clusters->items, cluster, &Cluster::name) != clusters->items.end())
+      co_return true;
+  }
+  co_return false;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,566 @@
+#include "server/service/scopes/scopes.h"
+
+#include <algorithm>
+#include <map>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "model/environment_colors.h"
+#include "model/gray.h"
+#include "model/name_validation.h"
+#include "server/service/access/teams.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/checks/content_policy.h"
+#include "server/service/instances/instance_queries.h"
+#include "server/service/configs/command_conversion.h"
+#include "server/service/configs/errors.h"
+#include "server/service/history/history_source.h"
+#include "server/service/promotion/promotion_selection.h"
+#include "server/service/gray/gray.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/propose.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+#include "store/proto/command.pb.h"
+#include "store/encryption/inline_values.h"
+#include "store/state/commands/environment_change.h"
+#include "store/state/apply/errors.h"
+
+namespace cc::service {
+namespace {
+
+std::string cluster_path(const Cluster& cluster) {
+  return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
+}
+std::string cluster_path(const ClusterRef& cluster) {
+  return fmt::format("{}/{}/{}", cluster.environment, cluster.application, cluster.name);
+}
+
+constexpr std::uint32_t kMaxOrder = 1'000'000;
+
+// The sort key of an environment in lists.
+std::string environment_sort_key(const Environment& environment) {
+  return fmt::format("{:07} {}", environment.order == 0 ? kMaxOrder + 1 : environment.order, environment.name);
+}
+
+Result<> validate_appearance(const EnvironmentChange& change) {
+  if (change.order && *change.order > kMaxOrder)
+    return fail(errors::InvalidEnvironmentOrder{.order = *change.order, .last = kMaxOrder});
+  if (change.color && !change.color->empty() && !is_environment_color(*change.color)) {
+    return fail(errors::InvalidEnvironmentColor{.color = *change.color, .colors = kEnvironmentColors});
+  }
+  return {};
+}
+
+// Also looks up the offsets of its time zone.
+Result<> prepare_freeze(ServiceContext& services, Freeze& freeze) {
+  const Timestamp now = services.clock.wall_time();
+  TRYV(validate_text(services.limits, freeze.reason, "reason of a freeze time"));
+  TRYV(validate_label(freeze.reason, "reason of a freeze time"));
+  if (freeze.weekly) {
+    TRY(freeze.weekly->offsets, load_utc_offsets(freeze.weekly->zone, now));
+  } else if (freeze.until <= freeze.from) {
+    return fail(errors::FreezeTimeEmpty{.from = format_time(freeze.from), .until = format_time(freeze.until)});
+  } else if (freeze.until <= now) {
+    return fail(errors::FreezeTimeInPast{.until = format_time(freeze.until)});
+  }
+  return {};
+}
+
+Result<> validate_rollout_rule(const ServiceContext& services, const EnvironmentChange& change) {
+  for (const std::string& application : change.exempt_applications.value_or(std::vector<std::string>()))
+    TRYV(validate_name(application, "application", services.limits.max_name_bytes));
+  if (!change.steps || !change.steps->value) return {};
+  GrayChange gray{.address = {}, .name = {}, .steps = change.steps->value->to_gray_steps()};
+  return prepare_steps(services, GraySteps(), gray);
+}
+
+Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentChange& change) {
+  constexpr std::uint64_t kMaxApprovals = 10;
+  if (change.approvals > kMaxApprovals)
+    return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMaxApprovals});
+  if (change.freezes) {
+    for (Freeze& freeze : *change.freezes)
+      TRYV(prepare_freeze(services, freeze));
+  }
+  for (Freeze& freeze : change.added_freezes)
+    TRYV(prepare_freeze(services, freeze));
+  return {};
+}
+
+Task<Result<std::vector<Environment>>> load_environments(ServiceContext& services, const RequestContext& ctx) {
+  return query_state(services, ctx, WorkKind::query, [](const state::Queries& queries) { return queries.list_environments(); });
+}
+
+Task<Result<std::optional<Environment>>> find_environment(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+  CO_TRY(const auto items, co_await load_environments(services, ctx));
+  const auto it = std::ranges::find(items, name, &Environment::name);
+  co_return it == items.end() ? std::nullopt : std::optional(*it);
+}
+
+Task<Result<std::optional<Application>>> find_application(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+  auto found = co_await query_state(services, ctx, WorkKind::query,
+                                    [&](const state::Queries& queries) { return queries.get_application(name); });
+  if (found) co_return *std::move(found);
+  if (found.error().code == Code::not_found) co_return std::nullopt;
+  co_return fail(std::move(found).error());
+}
+
+Task<Result<std::optional<Cluster>>> find_cluster(ServiceContext& services, const RequestContext& ctx, const ClusterRef& cluster) {
+  CO_TRY(const auto items, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_clusters(cluster.environment, cluster.application);
+         }));
+  const auto it = std::ranges::find(items, cluster.name, &Cluster::name);
+  co_return it == items.end() ? std::nullopt : std::optional(*it);
+}
+
+Result<> validate_cluster_name(const ClusterRef& cluster, const Limits& limits) {
+  TRYV(validate_name(cluster.environment, "environment", limits.max_name_bytes));
+  TRYV(validate_name(cluster.application, "application", limits.max_name_bytes));
+  return validate_name(cluster.name, "cluster", limits.max_name_bytes);
+}
+
+// Whether releases or audit records of a deleted application with this name can still be read. Its deletion has the
+// newest of its audit records.
+Task<Result<bool>> has_history(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+  CO_TRY(const bool published, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.has_releases(name);
+         }));
+  if (published) co_return true;
+  const AuditFilter deletion{
+      .action = std::string(to_string(AuditAction::application_delete)), .target = name, .outcome = "done"};
+  CO_TRY(const auto found, co_await query_history(services, ctx, WorkKind::query, [&](const HistorySource& source) {
+           return source.list_audit_records(deletion, {.limit = 1});
+         }));
+  co_return !found.value.items.empty();
+}
+
+// For a caller without permission for the application. With the permission for its new team, the caller may
+// create it, but not change an existing one, and not get access to the history of a deleted one.
+Task<Result<>> authorize_new_application(ServiceContext& services, const RequestContext& ctx, const log::PutApplication& payload) {
+  bool was_deleted = false;
+  if (ctx.caller->has_permission_in_entire_scope(Permission::manage_applications,
+                                  {.environment = {}, .application = payload.name(), .team = payload.team()})) {
+    CO_TRYV(validate_new_name(payload.name(), "application", services.limits.max_name_bytes));
+    CO_TRY(const auto existing, co_await find_application(services, ctx, payload.name()));
+    if (!existing) {
+      CO_TRY(was_deleted, co_await has_history(services, ctx, payload.name()));
+      if (!was_deleted) co_return Result<>();
+    }
+  }
+  auto denial = authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, payload.name(),
+                           "", payload.name());
+  if (!was_deleted) co_return denial;
+  co_return fail(errors::ApplicationNameHasHistory{.name = payload.name()});
+}
+
+// All applications read the shared one, and the administrators of its team may publish there. So creating it in a
+// team, or changing its team, requires the permission for all applications.
+Result<> authorize_shared_application(ServiceContext& services, const RequestContext& ctx, const PutApplicationRequest& change) {
+  if (change.name != services.user_directory->policy().shared_application) return {};
+  const identity::ApplicationTeams& teams = *services.user_directory->application_teams();
+  const auto it = teams.find(change.name);
+  const std::string team = it == teams.end() ? std::string() : it->second;
+  if (change.team.value_or(team) == team) return {};
+  return authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, change.name);
+}
+
+// Apollo's clients find `shop` also as `SHOP`, so a new application with that name would take them over.
+Result<> authorize_case_variant(ServiceContext& services, const RequestContext& ctx, const std::string& name) {
+  const std::string other(services.user_directory->canonical_application_name(name));
+  if (other.empty() || other == name) return {};
+  return authorize(services, ctx, Permission::manage_applications, AuditAction::application_put, name, "", other);
+}
+
+// An application takes the rules and the members of its team. So it leaves or joins one only with the permission for
+// all applications of that team.
+Result<> authorize_team_change(ServiceContext& services, const RequestContext& ctx, const PutApplicationRequest& change) {
+  const std::string before(ctx.caller->application_team(change.name));
+  const std::string after = change.team.value_or(before);
+  if (before == after) return {};
+  for (const std::string* team : {&before, &after}) {
+    if (team->empty()) continue;
+    TRYV(authorize_for_team(services, ctx, Permission::manage_applications, AuditAction::application_put, change.name,
+                            *team));
+  }
+  return {};
+}
+
+// Whether the caller may see an environment or an application, with its rules. "": any.
+bool can_see_scope(const RequestContext& ctx, std::string_view environment, std::string_view application = {}) {
+  return ctx.caller->has_permission_anywhere(Permission::read, environment, application) ||
+         ctx.caller->has_permission_anywhere(Permission::inspect, environment, application);
+}
+
+Result<> set_config_teams(const ServiceContext& services, const std::string& application, const ConfigTeams& teams,
+                          log::PutApplication& out) {
+  for (const auto& [config, team] : teams) {
+    TRYV(validate_config_name(config));
+    if (!team.empty()) {
+      if (application != services.user_directory->policy().shared_application)
+        return fail(errors::ConfigTeamOutsideSharedApplication{.name = application});
+      TRYV(validate_name(team, "team", services.limits.max_name_bytes));
+    }
+    log::PutApplication::ConfigTeam& added = *out.add_config_teams();
+    added.set_config(config);
+    added.set_team(team);
+  }
+  return {};
+}
+
+// It is like a role for all callers, so it needs the permission to grant one.
+Result<> set_anonymous_read(ServiceContext& services, const RequestContext& ctx, const std::map<std::string, bool>& environments,
+                            log::PutApplication& out) {
+  for (const auto& [environment, open] : environments) {
+    TRYV(validate_name(environment, "environment", services.limits.max_name_bytes));
+    const Scope team_scope{.environment = environment, .application = {}, .team = out.team()};
+    if (!out.create_only() || !ctx.caller->has_permission_in_entire_scope(Permission::manage_users, team_scope))
+      TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::application_put, out.name(), environment,
+                     out.name()));
+    *(open ? out.add_allow_anonymous_read() : out.add_deny_anonymous_read()) = environment;
+  }
+  return {};
+}
+
+// Every logged-in user may list them: the result contains only items that the caller may read. Anonymous callers need
+// the permission to read.
+Result<> authorize_list(ServiceContext& services, const RequestContext& ctx, AuditAction action) {
+  if (ctx.caller->kind != identity::Caller::Kind::anonymous || ctx.caller->has_permission_anywhere(Permission::read)) return {};
+  return authorize(services, ctx, Permission::read, action, "");
+}
+
+Result<> check_environment_change(ServiceContext& services, const RequestContext& ctx, EnvironmentChange& change) {
+  TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
+                 change.name));
+  TRYV(validate_new_name(change.name, "environment", services.limits.max_name_bytes));
+  if (change.description) TRYV(validate_text(services.limits, *change.description, "description"));
+  TRYV(validate_appearance(change));
+  if (change.refuse_warnings) TRYV(validate_warning_codes(*change.refuse_warnings));
+  return prepare_change_rules(services, change);
+}
+
+struct CopyItem {
+  view::PackedReleasePtr source;
+  ContentPolicy policy;  // of the copy
+};
+
+Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, const std::string& from,
+                                                  const std::string& to) {
+  std::vector<CopyItem> items;
+  std::uint64_t size = 0;
+  for (view::PackedReleasePtr& release : list_published(services, from + "/")) {
+    size += release->content_size();
+    ConfigAddress address = ConfigAddress::from_parts(split_address(release->address()));
+    const bool secret = is_secret(services, address);
+    address.environment = to;
+    items.push_back({std::move(release), make_content_policy(services, address, secret || is_secret(services, address))});
+  }
+  if (size <= services.limits.max_transfer_bytes) return items;
+  return fail(
+      errors::EnvironmentTooLargeToCopy{.size = format_size(size), .limit = format_size(services.limits.max_transfer_bytes)});
+}
+
+// Blocks. If the source has secrets that the caller may not see, it only sets `hidden`.
+Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyring, const CopyItem& config, const Deadline& deadline,
+                  log::PublishConfigs::Item& out, std::optional<ConfigAddress>& hidden) {
+  const ReleasePtr source = config.source->unpack();
+  const ContentPolicy& policy = config.policy;
+  std::string content = read_for_validation(ctx, *source);
+  const bool has_values = keyring != nullptr && encryption::has_encrypted_values(content);
+  if ((source->secret || has_values) && !try_reveal(ctx, source->address_text, source->number)) {
+    hidden = source->address;
+    return {};
+  }
+  if (has_values) content = encryption::rescope_values(*keyring, source->address, content, policy.address, "");
+  TRY(ContentCheckResult check_result, check_content(policy, source->format, content, source->address_text, deadline));
+  check_result.md5 = md5_hex(content);
+  check_result.sha256 = sha256_hex(content);
+  to_proto(policy.address, *out.mutable_address());
+  copy_type_fields(*source, out);
+  out.set_secret(policy.secret);
+  out.set_flags(source->flags);
+  set_command_warnings(policy.secret, check_result.warnings, out);
+  set_command_content(keyring, policy.address, policy.secret, std::move(content), std::move(check_result), out);
+  return {};
+}
+
+// Fills in the command, and `copy` as a preview.
+Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx, const contract::CopyEnvironmentRequest& request,
+                         log::PutEnvironment& out, CopyEnvironmentResult& copy) {
+  copy = {};
+  copy.revision = services.view.revision();
+  CO_TRY(const auto configs, list_copy_items(services, request.source, request.target.name));
+  state::to_proto(request.target, out);
+  out.set_create_only(true);
+  log::PublishConfigs& publishing = *out.mutable_configs();
+  publishing.set_comment("Copied from " + request.source);
+  log::PublishConfigs::ReadCondition& read = *publishing.add_read_conditions();
+  read.set_address(request.source + "/");
+  read.set_is_prefix(true);
+  read.set_revision(request.preview_revision.value_or(copy.revision));
+  for (const CopyItem& item : configs) {
+    copy.configs.push_back(item.policy.address.to_string());
+    const GrayReleases* const gray = item.source->gray();
+    if (gray != nullptr && !gray->contents().empty()) copy.configs_with_gray_releases.emplace_back(item.source->address());
+  }
+  std::optional<ConfigAddress> hidden;
+  const Result<> checked =
+      co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
+        for (const CopyItem& item : configs) {
+          TRYV(check_deadline(deadline));
+          TRYV(encode_copy(ctx, keyring.get(), item, deadline, *publishing.add_configs(), hidden));
+          if (hidden) break;
+        }
+        return {};
+      });
+  if (hidden) CO_TRYV(authorize(services, ctx, Permission::reveal, AuditAction::environment_put, *hidden));
+  co_return checked;
+}
+
+// Adds the removal of each published config of the application.
+Task<Result<>> add_removals(ServiceContext& services, const RequestContext& ctx, const std::string& application,
+                            log::PublishConfigs& out) {
+  out.set_comment("The application was deleted");
+  CO_TRY(const auto environments, co_await load_environments(services, ctx));
+  for (const Environment& environment : environments) {
+    for (const view::PackedReleasePtr& release : list_published(services, fmt::format("{}/{}/", environment.name, application))) {
+      const ConfigAddress address = ConfigAddress::from_parts(split_address(release->address()));
+      CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::application_delete, address));
+      log::PublishConfigs::Item& item = *out.add_configs();
+      to_proto(address, *item.mutable_address());
+      item.set_remove(true);
+    }
+  }
+  co_return Result<>{};
+}
+
+Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext& ctx, contract::DeleteApplicationResponse& preview) {
+  std::vector<std::string> addresses;
+  for (const contract::DependentResource& dependent : preview.dependents) {
+    if (dependent.kind == "config") addresses.push_back(dependent.name);
+  }
+  if (addresses.empty()) co_return Result<>{};
+  CO_TRY(const InstanceCounts counts, co_await count_instances(services, ctx, std::move(addresses)));
+  for (const InstanceCount& count : counts.items) {
+    if (preview.configs_in_use.empty() || preview.configs_in_use.back().address != count.address) preview.configs_in_use.push_back({.address = count.address});
+    preview.configs_in_use.back().instances += count.states.total();
+  }
+  preview.instances_incomplete = counts.is_incomplete();
+  co_return Result<>{};
+}
+
+}  // namespace
+
+Result<> prepare_change_rules(ServiceContext& services, EnvironmentChange& change) {
+  TRYV(check_approvals_and_freezes(services, change));
+  return validate_rollout_rule(services, change);
+}
+
+Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+  CO_TRYV(authorize_list(services, ctx, AuditAction::environment_list));
+  CO_TRY(auto items, co_await load_environments(services, ctx));
+  std::ranges::sort(items, {}, environment_sort_key);
+  co_return paginate_by_name(items, page, environment_sort_key,
+                         [&](const Environment& item) { return can_see_scope(ctx, item.name); });
+}
+
+Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx) {
+  const state::VisibilityFilter readable = [caller = ctx.caller](const ConfigAddress& address) {
+    return caller->has_permission_anywhere(Permission::read, address.environment, address.application);
+  };
+  co_return co_await query_state(services, ctx, WorkKind::query,
+                                 [&](const state::Queries& queries) { return queries.list_team_rules(readable); });
+}
+
+Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  if (!can_see_scope(ctx, name))
+    CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::environment_read, name, name));
+  CO_TRY(const auto found, co_await find_environment(services, ctx, name));
+  if (!found) co_return fail(errors::UnknownEnvironment{.name = name});
+  co_return *found;
+}
+
+// The three functions below return the item after the change. If it was deleted in the meantime, or if the query fails,
+// they return the given values, because the change was successful.
+
+Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentChange change) {
+  CO_TRYV(check_environment_change(services, ctx, change));
+  log::Command command;
+  state::to_proto(change, *command.mutable_put_environment());
+  const Environment fallback = state::merge_environment_change(
+      command.put_environment(),
+      {.name = change.name, .created_at = services.clock.wall_time(), .freezes = change.freezes.value_or(change.added_freezes)});
+  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
+  const auto stored = co_await find_environment(services, ctx, change.name);
+  co_return PutResult<Environment>{
+      .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
+}
+
+Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, const RequestContext& ctx, contract::CopyEnvironmentRequest request) {
+  const std::string& name = request.target.name;
+  CO_TRYV(check_environment_change(services, ctx, request.target));
+  CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::environment_put, name, name));
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::environment_put, name, request.source));
+  CO_TRYV(co_await read_environment(services, ctx, request.source));
+  CopyEnvironmentResult copy;
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    log::Command command;
+    CO_TRYV(co_await plan_copy(services, ctx, request, *command.mutable_put_environment(), copy));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
+  if (ctx.dry_run) co_return copy;
+  copy.revision = outcome->revision();
+  copy.replayed = outcome->is_duplicate();
+  co_return copy;
+}
+
+Task<Result<CommitResult>> delete_environment(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_delete, name, name));
+  CO_TRYV(validate_name(name, "environment", services.limits.max_name_bytes));
+  log::Command command;
+  command.mutable_delete_environment()->set_name(name);
+  co_return co_await commit_command(services, ctx, std::move(command));
+}
+
+Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
+  CO_TRYV(authorize_list(services, ctx, AuditAction::application_list));
+  // Filtered before the page is cut: its cursor contains the last name.
+  const auto visible = [&](const std::string& name) { return can_see_scope(ctx, "", name); };
+  co_return co_await query_state(services, ctx, WorkKind::query,
+                                 [&](const state::Queries& queries) -> Result<Page<Application>> {
+                                   TRY(Page<Application> found, queries.list_applications(page, visible));
+                                   TRYV(queries.fill_last_change_times(found.items, [&](const ConfigAddress& address) {
+                                     return ctx.caller->has_permission(Permission::read, address.environment, address.application);
+                                   }));
+                                   return found;
+                                 });
+}
+
+Task<Result<Application>> read_application(ServiceContext& services, const RequestContext& ctx, std::string name) {
+  if (!can_see_scope(ctx, "", name))
+    CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::application_read, name, "", name));
+  CO_TRY(const auto found, co_await find_application(services, ctx, name));
+  if (!found) co_return fail(errors::UnknownApplication{.name = name});
+  co_return *found;
+}
+
+Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest change) {
+  log::Command command;
+  auto& payload = *command.mutable_put_application();
+  payload.set_name(change.name);
+  if (change.team) payload.set_team(*change.team);
+  if (change.description) payload.set_description(*change.description);
+  CO_TRYV(authorize_shared_application(services, ctx, change));
+  if (!ctx.caller->has_permission(Permission::manage_applications, "", change.name)) {
+    CO_TRYV(co_await authorize_new_application(services, ctx, payload));
+    payload.set_create_only(true);  // another user may create it before this is committed
+  }
+  CO_TRYV(authorize_case_variant(services, ctx, change.name));
+  CO_TRYV(authorize_team_change(services, ctx, change));
+  CO_TRYV(validate_new_name(change.name, "application", services.limits.max_name_bytes));
+  if (!payload.team().empty()) CO_TRYV(validate_new_name(payload.team(), "team", services.limits.max_name_bytes));
+  CO_TRYV(validate_text(services.limits, payload.description(), "description"));
+  if (change.parsers) {
+    for (const std::string& parser : *change.parsers)
+      CO_TRYV(lint::resolve_parser(parser));
+    payload.set_readers(fmt::format("{}", fmt::join(*change.parsers, ",")));
+  }
+  if (change.config_teams) CO_TRYV(set_config_teams(services, change.name, *change.config_teams, payload));
+  if (change.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *change.anonymous_read, payload));
+  const Application fallback{.name = change.name,
+                          .team = payload.team(),
+                          .description = payload.description(),
+                          .created_at = services.clock.wall_time(),
+                          .parsers = change.parsers.value_or(std::vector<std::string>())};
+  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
+  const auto stored = co_await find_application(services, ctx, change.name);
+  co_return PutResult<Application>{
+      .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
+}
+
+Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& services, const RequestContext& ctx,
+                                                     contract::DeleteApplicationRequest request) {
+  const std::string& name = request.name;
+  CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::application_delete, name, "", name));
+  CO_TRYV(validate_name(name, "application", services.limits.max_name_bytes));
+  DeleteApplicationResult result{{.name = name, .revision = services.view.revision()}};
+  Result<log::Outcome> outcome;
+  ProposalRetry retry;
+  do {
+    log::Command command;
+    log::DeleteApplication& payload = *command.mutable_delete_application();
+    payload.set_name(name);
+    if (request.preview_revision) payload.set_previewed_revision(*request.preview_revision);
+    if (request.with_configs) CO_TRYV(co_await add_removals(services, ctx, name, *payload.mutable_configs()));
+    outcome = co_await propose(services, ctx, std::move(command));
+  } while (co_await retry.should_retry(services, ctx, outcome));
+  CO_TRYV(outcome);
+  for (const log::Dependent& dependent : outcome->dependents())
+    result.dependents.push_back({dependent.kind(), dependent.name(), dependent.scope(), dependent.effect()});
+  if (ctx.dry_run) {
+    CO_TRYV(co_await add_configs_in_use(services, ctx, result));
+  } else {
+    result.revision = outcome->revision();
+    result.replayed = outcome->is_duplicate();
+  }
+  co_return result;
+}
+
+Task<Result<Page<Cluster>>> list_clusters(ServiceContext& services, const RequestContext& ctx, std::string environment,
+                                          std::string application, PageRequest page) {
+  CO_TRYV(authorize_list(services, ctx, AuditAction::cluster_list));
+  CO_TRY(auto items, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+           return queries.list_clusters(environment, application);
+         }));
+  const auto get_name = [](const Cluster& item) { return cluster_path(item); };
+  std::ranges::sort(items, {}, get_name);
+  co_return paginate_by_name(items, page, get_name, [&](const Cluster& item) {
+    return ctx.caller->has_permission_anywhere(Permission::read, item.environment, item.application);
+  });
+}
+
+Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster,
+                                             std::optional<std::string> description) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_put, cluster_path(cluster),
+                    cluster.environment, cluster.application));
+  CO_TRYV(validate_cluster_name(cluster, services.limits));
+  CO_TRYV(validate_nfc(cluster_path(cluster), "cluster"));
+  if (description) CO_TRYV(validate_text(services.limits, *description, "description"));
+  log::Command command;
+  auto& payload = *command.mutable_put_cluster();
+  payload.set_environment(cluster.environment);
+  payload.set_application(cluster.application);
+  payload.set_name(cluster.name);
+  if (description) payload.set_description(*description);
+  const Cluster fallback{.environment = cluster.environment,
+                      .application = cluster.application,
+                      .name = cluster.name,
+                      .description = payload.description(),
+                      .created_at = services.clock.wall_time()};
+  CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
+  const auto stored = co_await find_cluster(services, ctx, cluster);
+  co_return PutResult<Cluster>{
+      .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
+}
+
+Task<Result<CommitResult>> delete_cluster(ServiceContext& services, const RequestContext& ctx, ClusterRef cluster) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::cluster_delete, cluster_path(cluster),
+                    cluster.environment, cluster.application));
+  CO_TRYV(validate_cluster_name(cluster, services.limits));
+  log::Command command;
+  auto& payload = *command.mutable_delete_cluster();
+  payload.set_environment(cluster.environment);
+  payload.set_application(cluster.application);
+  payload.set_name(cluster.name);
+  co_return co_await commit_command(services, ctx, std::move(command));
+}
+
+}  // namespace cc::service

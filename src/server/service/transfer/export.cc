@@ -1,0 +1,117 @@
+#include "server/service/transfer/export.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "server/service/authorization.h"
+#include "server/service/configs/errors.h"
+#include "server/service/reads/readable_configs.h"
+#include "server/service/transfer/transfer_scope.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+// Masks contents that the caller may not see.
+Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestContext& ctx, std::vector<view::PackedReleasePtr>& releases) {
+  if (ctx.caller->kind == identity::Caller::Kind::anonymous)
+    std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->secret(); });
+  for (view::PackedReleasePtr& release : releases) {
+    if (!release->secret()) continue;
+    if (!try_reveal(ctx, release->address(), release->number())) {
+      release = view::PackedRelease::pack(mask_unless_permitted(*ctx.caller, release->unpack()));
+    } else if (!can_decrypt(keyring, release->address())) {
+      TRYV(check_decryptable(*release->unpack()));
+    }
+  }
+  return {};
+}
+
+// An import has the same limit, and holds everything in memory.
+Result<> check_export_size(const Limits& limits, const std::vector<view::PackedReleasePtr>& releases) {
+  std::uint64_t total = 0;
+  for (const view::PackedReleasePtr& release : releases)
+    total += release->content_size();
+  if (total <= limits.max_transfer_bytes) return {};
+  return fail(errors::ExportTooLarge{.size = format_size(total), .limit = format_size(limits.max_transfer_bytes)},
+              boost::json::serialize(boost::json::object{{"size_bytes", total}, {"limit_bytes", limits.max_transfer_bytes}}));
+}
+
+}  // namespace
+
+ExportStream::ExportStream(std::any secret_accesses, std::vector<view::PackedReleasePtr> releases, std::string prefix, const std::string& cluster_id)
+    : secret_accesses_(std::move(secret_accesses)),
+      releases_(std::move(releases)),
+      prefix_(std::move(prefix)),
+      manifest_{.origin = {.cluster_id = cluster_id, .scope = prefix_.substr(0, prefix_.size() - 1)}, .configs = {}} {}
+
+std::uint64_t ExportStream::max_config_bytes() const {
+  std::uint64_t max = 0;
+  for (const view::PackedReleasePtr& release : releases_)
+    max = std::max(max, release->content_size());
+  return max;
+}
+
+Result<> ExportStream::add(const Release& release) {
+  const std::string name = release.address_text.substr(prefix_.size());
+  TRYV(zip_.add(name, content_if_revealed(secret_accesses_, release)));
+  manifest_.configs.emplace(name, ManifestEntry{.format = release.format,
+                                               .secret = release.secret,
+                                               .revision = release.revision,
+                                               .md5 = is_masked(release) ? md5_hex(kMask) : release.md5,
+                                               .declared_type = release.declared_type,
+                                               .encrypted_data_key = release.encrypted_data_key});
+  return {};
+}
+
+Result<std::string> ExportStream::next_chunk(std::size_t min_bytes) {
+  std::string bytes;
+  while (next_index_ < releases_.size()) {
+    TRYV(add(*std::exchange(releases_[next_index_], nullptr)->unpack()));
+    ++next_index_;
+    bytes += zip_.take_output();
+    if (bytes.size() >= min_bytes) return bytes;
+  }
+  if (!releases_.empty()) TRYV(zip_.add(std::string(kManifestFile), serialize_manifest(manifest_)));
+  TRY(const std::string rest, zip_.finish());
+  finished_ = true;
+  return bytes + rest;
+}
+
+Task<Result<ExportStreamPtr>> export_configs(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
+                                       const std::string& application) {
+  const std::string prefix = transfer_prefix(environment, application);
+  CO_TRYV(validate_name(environment, "environment"));
+  if (!application.empty()) CO_TRYV(validate_name(application, "application"));
+  std::vector<view::PackedReleasePtr> releases = list_readable_configs(services.view, *ctx.caller, prefix);
+  CO_TRYV(mask_hidden_releases(services.keyring.get(), ctx, releases));
+  if (releases.empty()) {
+    CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_export, prefix, environment, application));
+    CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+      return check_transfer_scope_exists(queries, environment, application);
+    }));
+  }
+  CO_TRYV(check_export_size(services.limits, releases));
+  co_return std::make_shared<ExportStream>(ctx.secret_accesses != nullptr ? *ctx.secret_accesses : std::any(), std::move(releases), prefix,
+                                     services.cluster_id);
+}
+
+Task<Result<std::string>> read_export_chunk(ServiceContext& services, identity::Owner owner, ExportStream& stream, std::size_t min_bytes) {
+  Result<std::string> chunk;
+  co_await services.workers.run(WorkKind::scan, std::move(owner), [&] {
+    try {
+      chunk = stream.next_chunk(min_bytes);
+    } catch (const std::bad_alloc&) {
+      chunk = fail(out_of_memory_error());
+    }
+  });
+  co_return chunk;
+}
+
+}  // namespace cc::service

@@ -1,0 +1,138 @@
+#include "server/service/transfer/migration.h"
+
+#include <algorithm>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "model/migration.h"
+#include "server/service/admin_helpers.h"
+#include "server/service/authorization.h"
+#include "server/service/checks/content_check.h"
+#include "server/service/configs/configs.h"
+#include "server/service/configs/errors.h"
+#include "server/service/run_on_worker.h"
+#include "server/service/secrets/content_encryption.h"
+#include "server/service/secrets/secret_visibility.h"
+
+namespace cc::service {
+namespace {
+
+constexpr std::size_t kMaxImportSource = 256;
+constexpr std::size_t kMaxImportMarks = 1000, kMaxMarkName = 1024, kMaxMarkValue = 128;
+
+// An old comment cannot be corrected, so it is no reason to refuse an import.
+std::string imported_comment(const Limits& limits, const std::string& comment) {
+  return validate_text(limits, comment, "comment") ? comment : escape_unprintable(comment, limits.max_comment_bytes / 5);
+}
+
+void encode_origin(const Limits& limits, std::string_view source, const SourceRelease& release,
+                log::PublishConfigs::Item::Origin& out) {
+  out.set_author(make_imported_author(source, release.author));
+  out.set_time_ms(release.time.time_since_epoch().count());
+  out.set_comment(imported_comment(limits, release.comment));
+}
+
+// A rollback publishes it without further checks, and the data key becomes a header.
+bool can_enter_history(const Limits& limits, const SourceRelease& release) {
+  return release.time > Timestamp{} && release.content.size() <= limits.max_content_bytes &&
+         check_format(Format::text, release.content) && !encryption::has_encrypted_values(release.content) &&
+         validate_nacos_metadata("", release.encrypted_data_key);
+}
+
+// Times alone do not show which releases are here already: the old server's clock can be ahead, and Nacos forgets when
+// an old content was published.
+std::span<const SourceRelease> releases_after(const std::string& sha256, std::span<const SourceRelease> releases) {
+  const auto same = std::ranges::find(releases, sha256, [](const SourceRelease& release) { return sha256_hex(release.content); });
+  return same == releases.end() ? releases : std::span(same + 1, releases.end());
+}
+
+}  // namespace
+
+Result<> validate_migration(const contract::ImportParams& import, const ExportManifest& manifest) {
+  std::size_t earlier = 0;
+  bool needs_source = import.skip_conflicts || !import.source.empty();
+  for (const auto& [name, config] : manifest.configs) {
+    earlier += config.earlier_releases.size();
+    needs_source = needs_source || !config.earlier_releases.empty() || config.release != SourceRelease{};
+  }
+  if (!needs_source) return {};
+  if (!import.migration || source_product(import.source).empty() ||
+      escape_unprintable(import.source, kMaxImportSource) != import.source)
+    return fail(errors::ImportSourceInvalid{});
+  if (earlier > kMaxImportedReleases)
+    return fail(errors::ImportHistoryTooLong{.count = earlier, .limit = kMaxImportedReleases});
+  return {};
+}
+
+Result<std::uint64_t> add_imported_history(const Limits& limits, const encryption::Keyring* keyring,
+                                           const identity::Caller& caller, const HistoryImport& history,
+                                           const Deadline& deadline, log::PublishConfigs::Item& out) {
+  const auto& [source, address, manifest_entry, published, is_secret] = history;
+  if (manifest_entry.earlier_releases.empty() && manifest_entry.release == SourceRelease{}) return 0;
+  const bool is_trusted = caller.has_permission(Permission::manage_applications, address.environment, address.application);
+  if (is_trusted && (!manifest_entry.release.author.empty() || manifest_entry.release.time != Timestamp{})) {
+    encode_origin(limits, source, manifest_entry.release, *out.mutable_origin());
+  } else {
+    out.mutable_origin()->set_comment(imported_comment(limits, manifest_entry.release.comment));
+  }
+  // The history would show the values that were encrypted here.
+  const bool would_reveal = published != nullptr && published->revealed_copy;
+  std::uint64_t missing = 0;
+  std::span<const SourceRelease> earlier = manifest_entry.earlier_releases;
+  // The count would confirm a guess of a hidden content.
+  if (published != nullptr && !would_reveal && (!is_secret || can_reveal(caller, address)))
+    earlier = releases_after(published->sha256, earlier);
+  for (const SourceRelease& release : earlier) {
+    if (deadline.is_expired()) return fail(errors::ImportCheckTimeout{});
+    if (published != nullptr && release.time <= published->time) continue;
+    ++missing;
+    if (!is_trusted || would_reveal || !can_enter_history(limits, release)) continue;
+    log::PublishConfigs::Item& item = *out.add_history();
+    encode_origin(limits, source, release, *item.mutable_origin());
+    item.set_format(std::string(to_string(check_format(manifest_entry.format, release.content) ? manifest_entry.format : Format::text)));
+    item.set_encrypted_data_key(release.encrypted_data_key);
+    set_command_content(keyring, address, is_secret, release.content,
+                {.md5 = md5_hex(release.content), .sha256 = sha256_hex(release.content)}, item);
+  }
+  return missing;
+}
+
+Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::ListMigratedConfigsRequest filter) {
+  CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::config_list, filter.environment));
+  CO_TRYV(validate_name(filter.environment, "environment"));
+  const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read_draft);
+  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    return queries.list_migrated_configs(filter.environment + '/', filter.page, visible);
+  });
+}
+
+Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const RequestContext& ctx,
+                                                 contract::ListImportMarksRequest filter) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::import_mark, ""));
+  co_return co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
+    return queries.list_import_marks(filter.prefix, filter.page);
+  });
+}
+
+Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx, contract::PutImportMarksRequest request) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, AuditAction::import_mark, ""));
+  if (request.marks.size() > kMaxImportMarks) co_return fail(errors::ImportMarksInvalid{});
+  log::Command command;
+  log::PutImportMarks& payload = *command.mutable_put_import_marks();
+  for (ImportMark& mark : request.marks) {
+    if (mark.name.empty() || mark.name.size() > kMaxMarkName || mark.value.size() > kMaxMarkValue)
+      co_return fail(errors::ImportMarksInvalid{});
+    CO_TRYV(validate_text(services.limits, mark.name + mark.value, "name"));
+    log::PutImportMarks::Mark& added = *payload.add_marks();
+    added.set_name(std::move(mark.name));
+    added.set_value(std::move(mark.value));
+  }
+  co_return co_await commit_command(services, ctx, std::move(command));
+}
+
+}  // namespace cc::service

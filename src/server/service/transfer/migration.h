@@ -1,0 +1,42 @@
+// The history that an import from another product brings, and what the cluster remembers of such imports.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "base/async/deadline.h"
+#include "base/async/task.h"
+#include "base/result.h"
+#include "contract/configs/migration.h"
+#include "contract/configs/import_export.h"
+#include "documents/import/export_manifest.h"
+#include "server/service/commit_result.h"
+#include "server/service/context.h"
+#include "store/proto/command.pb.h"
+
+namespace cc::service {
+
+// Checks the source, and the number of earlier releases.
+Result<> validate_migration(const contract::ImportParams& import, const ExportManifest& manifest);
+
+struct HistoryImport {
+  std::string_view source;
+  const ConfigAddress& address;
+  const ManifestEntry& manifest_entry;
+  const Release* published;  // or the tombstone; null: none
+  bool is_secret;
+};
+// Sets `origin` and `earlier`. Authors and times decide what a rollback to a time does, so callers who do not
+// administer the application set only the comment. Returns the number of earlier releases that are missing here,
+// including those that it leaves out. Blocks.
+Result<std::uint64_t> add_imported_history(const Limits& limits, const encryption::Keyring* keyring,
+                                           const identity::Caller& caller, const HistoryImport& history,
+                                           const Deadline& deadline, log::PublishConfigs::Item& out);
+
+Task<Result<Page<MigratedConfig>>> list_migrated_configs(ServiceContext& services, const RequestContext& ctx,
+                                                         contract::ListMigratedConfigsRequest filter);
+// Marks name users and applications, so they are only for administrators of everything.
+Task<Result<Page<ImportMark>>> list_import_marks(ServiceContext& services, const RequestContext& ctx, contract::ListImportMarksRequest filter);
+Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const RequestContext& ctx, contract::PutImportMarksRequest request);
+
+}  // namespace cc::service

@@ -1,0 +1,163 @@
+#include "server/service/worker_pools.h"
+
+#include <algorithm>
+#include <future>
+#include <optional>
+
+#include <boost/asio/associated_executor.hpp>
+#include <boost/asio/async_result.hpp>
+#include <boost/asio/packaged_task.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <boost/system/system_error.hpp>
+
+#include "base/system/resources.h"
+#include "base/system/thread_priority.h"
+
+namespace cc::service {
+namespace {
+
+// One user can act as several owners: with a login, with the keys of an application, and without a login.
+constexpr std::size_t kReservedReadThreads = 4;
+
+std::size_t pool_size(WorkKind kind) {
+  // Half of the cores stay free for the I/O threads while one owner is busy.
+  static const std::size_t kReadThreads = std::max(default_thread_count() / 2, 2u) - 1 + kReservedReadThreads;
+  switch (kind) {
+    case WorkKind::query:
+      return WorkerPools::kQueryThreads;
+    case WorkKind::scan:
+      return WorkerPools::kScanThreads;
+    case WorkKind::password:
+      return WorkerPools::kPasswordThreads;
+    case WorkKind::archive_query:
+      return WorkerPools::kArchiveQueryThreads;
+    case WorkKind::ldap:
+      return WorkerPools::kLdapThreads;
+    case WorkKind::fan_out:
+      return 4;
+    case WorkKind::read:
+      return kReadThreads;
+    case WorkKind::parse:
+    case WorkKind::sso:
+    case WorkKind::outbound:
+    case WorkKind::validate:
+      break;
+  }
+  return 2;
+}
+
+std::size_t max_threads_per_owner(WorkKind kind) {
+  return pool_size(kind) - (kind == WorkKind::read ? kReservedReadThreads : 1);
+}
+
+bool is_cpu_bound(WorkKind kind) {
+  return kind == WorkKind::parse || kind == WorkKind::validate || kind == WorkKind::read;
+}
+
+// A thread cannot get its priority back, so each worker has a second one. It lasts: Linux would give a new thread for
+// each job the processor before an I/O thread that has just used it.
+void run_at_low_priority(const std::function<void()>& work) {
+  thread_local std::optional<asio::thread_pool> background;
+  try {
+    if (!background) asio::post(background.emplace(1), set_background_priority);
+  } catch (const boost::system::system_error&) {
+    return work();
+  }
+  asio::post(*background, std::packaged_task<void()>(work)).get();
+}
+
+}  // namespace
+
+struct WorkerPools::Job {
+  QueueKey key;
+  bool was_queued = false;
+  const std::function<void()>* work = nullptr;       // valid until the request is resumed
+  std::move_only_function<void()> resume;            // guarded by mutex_; null when it was taken
+  std::optional<std::list<JobPtr>::iterator> position;  // in OwnerQueue::waiting; guarded by mutex_
+};
+
+WorkerPools::WorkerPools() {
+  for (std::size_t i = 0; i < kWorkKindCount; ++i)
+    pools_[i] = std::make_unique<asio::thread_pool>(pool_size(static_cast<WorkKind>(i)));
+}
+
+Task<> WorkerPools::run(WorkKind kind, identity::Owner owner, std::function<void()> work, std::stop_token stop,
+                    bool was_queued) {
+  const auto job = std::make_shared<Job>();
+  job->key = QueueKey(kind, std::move(owner));
+  job->was_queued = was_queued;
+  job->work = &work;
+  std::optional<std::stop_callback<std::function<void()>>> on_stop;
+  // The handler `resume` owns the frame of this coroutine, so the references stay valid.
+  co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
+      [&](auto resume) {
+        job->resume = [resume = std::move(resume)]() mutable {
+          const auto executor = asio::get_associated_executor(resume);
+          asio::post(executor, [resume = std::move(resume)]() mutable { std::move(resume)(); });
+        };
+        admit(job);
+        on_stop.emplace(stop, [&] {
+          if (auto continuation = take_continuation(*job)) continuation();
+        });
+      },
+      asio::use_awaitable);
+}
+
+void WorkerPools::admit(const JobPtr& job) {
+  {
+    const std::lock_guard lock(mutex_);
+    OwnerQueue& queue = queues_[job->key];
+    if (queue.running == max_threads_per_owner(job->key.first)) {
+      job->was_queued = true;
+      job->position = queue.waiting.insert(queue.waiting.end(), job);
+      return;
+    }
+    ++queue.running;
+  }
+  start(job);
+}
+
+void WorkerPools::start(JobPtr job) {
+  asio::thread_pool& threads = pool(job->key.first);
+  asio::post(threads, [this, job = std::move(job)] {
+    auto resume = take_continuation(*job);
+    if (resume && (job->key.first == WorkKind::scan || (job->was_queued && is_cpu_bound(job->key.first)))) {
+      run_at_low_priority(*job->work);
+    } else if (resume) {
+      (*job->work)();
+    }
+    start_next(job->key);  // first: otherwise the next job of this request could find the share still in use
+    if (resume) resume();
+  });
+}
+
+// Returns what resumes the request; null for all but the first call.
+std::move_only_function<void()> WorkerPools::take_continuation(Job& job) {
+  const std::lock_guard lock(mutex_);
+  if (const auto position = std::exchange(job.position, std::nullopt)) queues_.at(job.key).waiting.erase(*position);
+  return std::exchange(job.resume, nullptr);
+}
+
+void WorkerPools::start_next(const QueueKey& key) {
+  JobPtr next;
+  {
+    const std::lock_guard lock(mutex_);
+    OwnerQueue& queue = queues_.at(key);
+    if (queue.waiting.empty()) {
+      if (--queue.running == 0) queues_.erase(key);
+      return;
+    }
+    next = std::move(queue.waiting.front());
+    queue.waiting.pop_front();
+    next->position.reset();
+  }
+  start(std::move(next));
+}
+
+void WorkerPools::join() {
+  for (const auto& threads : pools_)
+    threads->join();
+}
+
+}  // namespace cc::service

@@ -1,0 +1,380 @@
+#include "store/consensus/request_router.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "store/consensus/errors.h"
+#include "store/consensus/extract_if.h"
+#include "store/consensus/storage/entry_frame.h"
+
+namespace cc::consensus {
+namespace {
+
+// After the leader has refused requests. They contain whole commands, so each pause is longer than the one before.
+constexpr auto kMinLeaderBackoff = std::chrono::milliseconds(20), kMaxLeaderBackoff = std::chrono::milliseconds(500);
+constexpr auto kReadIndexRetryDelay = std::chrono::milliseconds(100);  // raft-rs does not report lost reads
+constexpr int kMaxTransferAttempts = 3;                                // attempts to transfer leadership
+constexpr std::size_t kMaxOutstanding = 8192;                      // commands sent to the leader without a reply
+constexpr std::size_t kMaxInFlight = 4096;                   // commands in the log, not committed
+// The network drops messages for a node when many bytes wait, also the answers to heartbeats.
+constexpr std::size_t kMaxOutstandingBytes = 8u << 20;
+
+Error no_leader_error() {
+  return errors::NoReachableLeader{};
+}
+
+bool is_leadership_transfer(const MembershipChange& change) {
+  return change.kind == MembershipChange::Kind::transfer_leadership || change.kind == MembershipChange::Kind::step_down;
+}
+
+// Not `unavailable`: that would mean that nothing was done, and the caller would repeat the change.
+Error change_outcome_unknown_error() {
+  return errors::LeaderChangedDuringChange{};
+}
+
+}  // namespace
+
+RequestRouter::RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id)
+    : proposals_(proposals),
+      pipeline_(pipeline),
+      send_(std::move(send)),
+      forwarder_(pipeline, send_, first_request_id ^ (1ull << 63)),  // both get the same replies
+      next_read_context_(first_request_id),
+      next_id_(first_request_id) {}
+
+void RequestRouter::read_barrier(SteadyTime deadline, Log::DoneCallback callback) {
+  const std::lock_guard lock(mutex_);
+  new_barriers_.push_back({.deadline = deadline, .on_done = defer_until_delivered(deadline, std::move(callback))});
+}
+
+void RequestRouter::change_membership(MembershipChange change, SteadyTime deadline, Log::DoneCallback callback) {
+  const std::lock_guard lock(mutex_);
+  new_changes_.push_back({.change = std::move(change), .deadline = deadline, .on_done = defer_until_delivered(deadline, std::move(callback))});
+}
+
+// Answers after this node has delivered the entry, so that later reads on this node see it.
+std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivered(SteadyTime deadline, Log::DoneCallback callback) {
+  return [this, deadline, callback = std::move(callback)](Result<Index> index) mutable {
+    if (!index) return callback(std::unexpected(std::move(index).error()));
+    pipeline_.when_delivered(*index, deadline, std::move(callback));
+  };
+}
+
+// --- each turn ---
+
+void RequestRouter::drain_inbox() {
+  const std::lock_guard lock(mutex_);
+  std::ranges::move(std::exchange(new_barriers_, {}), std::back_inserter(barriers_));
+  std::ranges::move(std::exchange(new_changes_, {}), std::back_inserter(changes_));
+}
+
+void RequestRouter::process(RaftNode& raft, bool can_append, SteadyTime now) {
+  drain_inbox();
+  if (raft.leader() != current_leader_) {
+    requeue_outstanding();
+    forwarder_.mark_suspect(current_leader_);
+    current_leader_ = raft.leader();
+    not_before_ = {};
+    backoff_ = {};
+    last_rejection_.reset();
+  }
+  process_reads(raft, now);
+  complete_changes(raft);
+  forwarder_.send_pending(raft.role() == Role::leader ? NodeId() : raft.leader(), now);
+  if (raft.role() == Role::leader) return process_as_leader(raft, can_append);
+  if (!raft.leader().empty() && now >= not_before_) forward_to_leader(raft.leader(), now);
+}
+
+// Barriers that arrive together share one read request. An answer also serves the barriers of earlier requests: they
+// began before it was sent.
+void RequestRouter::process_reads(RaftNode& raft, SteadyTime now) {
+  const bool should_retry = !pending_reads_.empty() && now - read_requested_at_ >= kReadIndexRetryDelay;
+  if ((should_retry || !barriers_.empty()) && !raft.leader().empty()) {
+    const std::uint64_t context = next_read_context_++;
+    if (!barriers_.empty()) pending_reads_[context] = std::exchange(barriers_, {});
+    read_requested_at_ = now;
+    raft.request_read_index(context);
+  }
+  for (const cc_read& read_state : raft.take_read_states()) {
+    // An answer for the process before a restart may have any context, and its index is too old.
+    if (read_state.context >= next_read_context_) continue;
+    const auto later = pending_reads_.upper_bound(read_state.context);
+    for (auto read = pending_reads_.begin(); read != later; read = pending_reads_.erase(read)) {
+      for (ReadBarrier& barrier : read->second)
+        barrier.on_done(read_state.index);
+    }
+  }
+}
+
+void RequestRouter::process_as_leader(RaftNode& raft, bool can_append) {
+  for (PendingChange& pending : std::exchange(changes_, {})) {
+    if (pending.index == 0) start_change(raft, pending);
+    if (pending.on_done) changes_.push_back(std::move(pending));
+  }
+  if (!can_append || !raft.can_accept_proposals() || proposals_.empty() || pipeline_.in_flight_count() >= kMaxInFlight) return;
+  std::vector<Proposal> batch = proposals_.take_batch();
+  if (const Index first = raft.append(batch); first != 0) {
+    pipeline_.track_in_flight(std::move(batch), first);
+  } else {
+    proposals_.requeue(std::move(batch));
+  }
+}
+
+void RequestRouter::start_change(RaftNode& raft, PendingChange& pending) {
+  const auto transfer = [&]() -> Result<Index> {
+    TRYV(raft.transfer_leadership(pending.change.node));
+    pending.original_leader = raft.leader();
+    return 1;
+  };
+  auto started = is_leadership_transfer(pending.change) ? transfer() : raft.propose_membership_change(pending.change);
+  if (started) {
+    pending.index = *started;
+  } else if (started.error().code == Code::unavailable) {  // may be possible soon
+    pending.last_error = std::move(started).error();
+  } else {
+    std::exchange(pending.on_done, {})(std::unexpected(std::move(started).error()));
+  }
+}
+
+void RequestRouter::complete_changes(RaftNode& raft) {
+  for (PendingChange& pending : std::exchange(changes_, {})) {
+    if (auto outcome = poll_change(raft, pending)) {
+      pending.on_done(*std::move(outcome));
+    } else {
+      changes_.push_back(std::move(pending));
+    }
+  }
+}
+
+// A membership change is done when it is applied. A leadership transfer is done when the requested node leads, or, if
+// none was requested, any other node than before. None: not done yet.
+std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, PendingChange& pending) {
+  const bool is_leader = raft.role() == Role::leader;
+  if (!is_leadership_transfer(pending.change)) {
+    if (pending.index == 0 || !is_leader || raft.members_index() < pending.index) return std::nullopt;
+    return pending.index;
+  }
+  if (pending.change.kind == MembershipChange::Kind::step_down && !is_leader) return 1;
+  const NodeId leader = raft.leader();
+  if (leader.empty()) return std::nullopt;
+  const bool leader_changed = leader != pending.original_leader;
+  const NodeId& to = pending.change.node;
+  if (!to.empty() ? leader == to : !pending.original_leader.empty() && leader_changed) return 1;
+  if (leader_changed) pending.index = 0;  // a third node leads now: it gets the request
+  if (is_leader && pending.index != 0 && !raft.is_transferring_leadership()) {
+    // On a busy machine the other node may need longer than one election timeout.
+    if (++pending.attempts == kMaxTransferAttempts) return fail(errors::LeadershipTransferTimedOut{});
+    pending.index = 0;
+  }
+  return std::nullopt;
+}
+
+void RequestRouter::forward_to_leader(NodeId leader, SteadyTime now) {
+  // Rejects proposals from other nodes, because only the leader handles them: those nodes propose them again.
+  proposals_.reject_waiting(no_leader_error(), [](const Proposal& proposal) { return proposal.from_peer; });
+  while (outstanding_.size() < kMaxOutstanding && outstanding_bytes_ < kMaxOutstandingBytes && !proposals_.empty()) {
+    for (Proposal& proposal : proposals_.take_batch()) {
+      const Entry entry = proposal.entry;
+      const auto command = frame_payload(entry.bytes);
+      const LeaderRequest request{
+          .kind = LeaderRequest::Kind::propose, .timeout = remaining_timeout(proposal.deadline, now), .command = *command};
+      outstanding_bytes_ += proposal.bytes;
+      send_request(leader, request, std::move(proposal));
+    }
+  }
+  for (PendingChange& pending : std::exchange(changes_, {})) {
+    if (pending.index != 0) {
+      changes_.push_back(std::move(pending));
+      continue;
+    }
+    pending.original_leader = leader;
+    const LeaderRequest request{.kind = LeaderRequest::Kind::change, .timeout = remaining_timeout(pending.deadline, now), .membership_change = pending.change};
+    send_request(leader, request, std::move(pending));
+  }
+}
+
+void RequestRouter::send_request(NodeId leader, LeaderRequest request, ForwardedRequest forwarded) {
+  request.id = next_id_++;
+  outstanding_.emplace(request.id, std::move(forwarded));
+  send_(leader, encode(request));
+}
+
+Log::Timeout RequestRouter::remaining_timeout(SteadyTime deadline, SteadyTime now) const {
+  return std::clamp(std::chrono::ceil<Log::Timeout>(deadline - now), Log::Timeout(1), Log::Timeout(std::chrono::hours(1)));
+}
+
+// --- requests from other nodes ---
+
+void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequest& request, SteadyTime now) {
+  const auto reply = [this, from, id = request.id](Result<std::string> outcome, Index index) {
+    send_(from, encode(LeaderReply{.id = id, .outcome = std::move(outcome), .index = index}));
+  };
+  if (raft.role() != Role::leader) return reply(std::unexpected(with_outcome_details(no_leader_error(), false)), 0);
+  const auto on_done = [reply](Result<Index> index) {
+    if (!index) return reply(std::unexpected(std::move(index).error()), 0);
+    reply(std::string(), *index);
+  };
+  const SteadyTime deadline = now + request.timeout;
+  switch (request.kind) {
+    case LeaderRequest::Kind::propose:
+      proposals_.enqueue(request.command, now, deadline, true, reply);
+      break;
+    case LeaderRequest::Kind::change:
+      changes_.push_back({.change = request.membership_change, .deadline = deadline, .on_done = on_done, .from_peer = true});
+      break;
+    case LeaderRequest::Kind::forward:
+      forwarder_.handle_request(from, request);
+      break;
+  }
+}
+
+void RequestRouter::handle_reply(LeaderReply reply, SteadyTime now) {
+  if (forwarder_.try_handle_reply(reply, now)) return;
+  const auto found = outstanding_.find(reply.id);
+  if (found == outstanding_.end()) return;  // expired, or sent again
+  ForwardedRequest forwarded = std::move(found->second);
+  outstanding_.erase(found);
+  const bool should_retry = !reply.outcome && reply.outcome.error().code == Code::unavailable;
+  if (should_retry) {
+    if (now >= not_before_) {  // the first refusal of this round
+      backoff_ = std::clamp(2 * backoff_, kMinLeaderBackoff, kMaxLeaderBackoff);
+      not_before_ = now + backoff_;
+    }
+    last_rejection_ = to_unavailable_error(reply.outcome.error());
+  } else {
+    backoff_ = {};
+  }
+  if (auto* proposal = std::get_if<Proposal>(&forwarded)) {
+    CHECK(outstanding_bytes_ >= proposal->bytes, outstanding_bytes_, proposal->bytes);
+    outstanding_bytes_ -= proposal->bytes;
+    if (should_retry) {
+      // The leader may have written the command before it gave up. Proposing it again is safe: StateMachine::apply().
+      proposal->in_doubt = proposal->in_doubt || !is_definitely_not_applied(reply.outcome.error());
+      std::vector<Proposal> batch;
+      batch.push_back(std::move(*proposal));
+      return proposals_.requeue(std::move(batch));
+    }
+    proposals_.release(1, proposal->bytes);
+    if (!reply.outcome) {
+      proposals_.record_failures(1);
+      const bool in_doubt = proposal->in_doubt || !is_definitely_not_applied(reply.outcome.error());
+      return proposal->on_response(std::unexpected(with_outcome_details(std::move(reply.outcome).error(), in_doubt)), 0);
+    }
+    // Answered after this node has delivered the entry, so that later reads on this node see it.
+    pipeline_.when_delivered(reply.index, proposal->deadline,
+                             [on_response = std::move(proposal->on_response), outcome = std::move(reply.outcome),
+                              index = reply.index](Result<> delivered) mutable {
+                               if (!delivered) outcome = std::unexpected(std::move(delivered).error());
+                               on_response(std::move(outcome), index);
+                             });
+    return;
+  }
+  auto& pending = std::get<PendingChange>(forwarded);
+  if (should_retry) {
+    changes_.push_back(std::move(pending));
+  } else if (!reply.outcome) {
+    pending.on_done(std::unexpected(std::move(reply.outcome).error()));
+  } else if (is_leadership_transfer(pending.change)) {
+    pending.index = 1;  // done when this node sees the new leader
+    changes_.push_back(std::move(pending));
+  } else {
+    pending.on_done(reply.index);
+  }
+}
+
+// --- cancelling ---
+
+void RequestRouter::resend_to(NodeId node) {
+  if (node == current_leader_) requeue_outstanding();
+}
+
+// The former leader may not answer any more. Requests that can safely be repeated are sent again.
+void RequestRouter::requeue_outstanding() {
+  std::vector<Proposal> proposals;
+  outstanding_bytes_ = 0;
+  for (auto& [id, forwarded] : std::exchange(outstanding_, {})) {
+    if (auto* proposal = std::get_if<Proposal>(&forwarded)) {
+      proposal->in_doubt = true;
+      proposals.push_back(std::move(*proposal));
+    } else if (auto& pending = std::get<PendingChange>(forwarded); is_leadership_transfer(pending.change)) {
+      changes_.push_back(std::move(pending));
+    } else {
+      pending.on_done(std::unexpected(change_outcome_unknown_error()));
+    }
+  }
+  proposals_.requeue(std::move(proposals));
+  for (auto& [context, barriers] : std::exchange(pending_reads_, {}))
+    std::ranges::move(barriers, std::back_inserter(barriers_));
+}
+
+void RequestRouter::on_leadership_lost(const Error& error, Index commit_index) {
+  proposals_.requeue(pipeline_.reclaim_in_flight(error));
+  proposals_.reject_waiting(error, [](const Proposal& proposal) { return proposal.from_peer; });
+  for (PendingChange& pending : std::exchange(changes_, {})) {
+    if (pending.index == 0 && pending.from_peer) {
+      pending.on_done(std::unexpected(no_leader_error()));
+    } else if (pending.index == 0 || is_leadership_transfer(pending.change)) {
+      changes_.push_back(std::move(pending));
+    } else if (pending.index <= commit_index) {
+      pending.on_done(pending.index);
+    } else {
+      pending.on_done(std::unexpected(change_outcome_unknown_error()));
+    }
+  }
+}
+
+void RequestRouter::reject_all(const Error& error) {
+  on_leadership_lost(error, 0);
+  requeue_outstanding();
+  forwarder_.expire(SteadyTime::max(), error);
+  drain_inbox();
+  for (ReadBarrier& barrier : std::exchange(barriers_, {}))
+    barrier.on_done(std::unexpected(error));
+  for (PendingChange& pending : std::exchange(changes_, {}))
+    pending.on_done(std::unexpected(error));
+}
+
+Error RequestRouter::change_timeout_error(const PendingChange& pending, const Error& error) {
+  if (pending.index != 0) {
+    return is_leadership_transfer(pending.change) ? Error(errors::NewLeaderNotKnownYet{})
+                                             : Error(errors::MembershipChangeNotCommittedYet{});
+  }
+  return errors::MembershipChangeNotStarted{.cause = pending.last_error.value_or(error)};
+}
+
+void RequestRouter::expire(SteadyTime now, const std::optional<Error>& reason) {
+  drain_inbox();
+  const Error error = reason.value_or(no_leader_error());
+  forwarder_.expire(now, error);
+  proposals_.reject_waiting(error, [now](const Proposal& proposal) { return proposal.deadline <= now; });
+  std::vector<Proposal> proposals;
+  const auto is_expired = [now](const auto& pending) { return pending.deadline <= now; };
+  std::vector<PendingChange> changes = extract_if(changes_, is_expired);
+  std::vector<ReadBarrier> barriers = extract_if(barriers_, is_expired);
+  for (auto& [context, waiting] : pending_reads_)
+    std::ranges::move(extract_if(waiting, is_expired), std::back_inserter(barriers));
+  std::erase_if(pending_reads_, [](const auto& read) { return read.second.empty(); });
+  for (auto it = outstanding_.begin(); it != outstanding_.end();) {
+    bool expired = true;
+    if (auto* proposal = std::get_if<Proposal>(&it->second)) {
+      expired = is_expired(*proposal);
+      proposal->in_doubt = proposal->in_doubt || expired;
+      if (expired) {
+        outstanding_bytes_ -= proposal->bytes;
+        proposals.push_back(std::move(*proposal));
+      }
+    } else {
+      auto& pending = std::get<PendingChange>(it->second);
+      expired = is_expired(pending);
+      if (expired) changes.push_back(std::move(pending));
+    }
+    it = expired ? outstanding_.erase(it) : std::next(it);
+  }
+  proposals_.reject(std::move(proposals), error);
+  for (ReadBarrier& barrier : barriers)
+    barrier.on_done(std::unexpected(error));
+  for (PendingChange& pending : changes)
+    pending.on_done(std::unexpected(change_timeout_error(pending, error)));
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,133 @@
+#include "store/consensus/snapshot/file_snapshot_store.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/text.h"
+#include "store/consensus/errors.h"
+#include "store/consensus/logger.h"
+
+namespace cc::consensus {
+namespace {
+
+constexpr std::string_view kUnfinishedSuffix = ".unfinished";
+constexpr auto kMinSnapshotBackoff = std::chrono::seconds(10);
+constexpr auto kMaxSnapshotBackoff = std::chrono::seconds(600);
+
+}  // namespace
+
+FileSnapshotStore::FileSnapshotStore(const Path& log_directory, std::uint64_t min_free_bytes, std::stop_token stop)
+    : directory_(log_directory / "snapshots"), min_free_bytes_(min_free_bytes), stop_(std::move(stop)), backoff_(kMinSnapshotBackoff) {}
+
+Path FileSnapshotStore::file_path(Index index) const {
+  return directory_ / fmt::format("{:020}", index);
+}
+
+Result<> FileSnapshotStore::prepare() const {
+  TRYV(make_directories(directory_, 0700));
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(directory_, error), end; !error && it != end; it.increment(error)) {
+    std::error_code ignored;
+    if (it->path().extension() == kUnfinishedSuffix) std::filesystem::remove(it->path(), ignored);
+  }
+  return {};
+}
+
+bool FileSnapshotStore::can_start(std::uint64_t bytes) {
+  if (std::chrono::steady_clock::now() < not_before_) return false;
+  if (bytes == 0) return true;
+  const auto has_space = check_free_space(bytes);
+  if (!has_space) on_failure(has_space.error());
+  return has_space.has_value();
+}
+
+Result<> FileSnapshotStore::check_free_space(std::uint64_t bytes) const {
+  const auto free_bytes = free_disk_bytes(directory_);
+  if (!free_bytes || *free_bytes >= bytes + min_free_bytes_) return {};
+  return fail(
+      errors::NoRoomForSnapshot{.free = format_size(*free_bytes), .folder = directory_.string(), .needed = format_size(bytes)});
+}
+
+Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snapshot) const {
+  const Path final_path = file_path(snapshot.last_applied().index);
+  const Path temp_path = final_path.string() + std::string(kUnfinishedSuffix);
+  const auto write_and_hash = [&]() -> Result<SnapshotReference> {
+    std::error_code error;
+    std::filesystem::remove(temp_path, error);
+    TRYV(snapshot.write(temp_path));
+    TRYV(sync_file(temp_path));
+    SnapshotReference reference{.applied = snapshot.last_applied()};
+    Sha256 hash;
+    TRYV(read_chunks(
+        temp_path,
+        [&](std::string_view chunk) {
+          hash.update(chunk);
+          reference.size_bytes += chunk.size();
+        },
+        stop_));
+    reference.sha256 = hash.finish();
+    TRYV(move_file(temp_path, final_path));
+    return reference;
+  };
+  auto written = write_and_hash();
+  std::error_code ignored;
+  if (!written) std::filesystem::remove(temp_path, ignored);
+  return written;
+}
+
+void FileSnapshotStore::on_failure(const Error& error) {
+  not_before_ = std::chrono::steady_clock::now() + backoff_;
+  log.warn("cannot take a snapshot; will retry, and the log grows until then",
+           {{"error", error}, {"after_s", backoff_.count()}});
+  backoff_ = std::min<std::chrono::seconds>(2 * backoff_, kMaxSnapshotBackoff);
+}
+
+void FileSnapshotStore::on_committed(const SnapshotReference& reference) {
+  backoff_ = kMinSnapshotBackoff;
+  const Path latest = file_path(reference);
+  const Path before = file_path(std::exchange(latest_index_, reference.applied.index));
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(directory_, error), end; !error && it != end; it.increment(error)) {
+    std::error_code ignored;
+    if (it->path().has_extension()) continue;  // the file is being fetched or written
+    const bool needed = !reference.in_place && (it->path() == latest || it->path() == before);
+    if (!needed) std::filesystem::remove(it->path(), ignored);
+  }
+}
+
+Path FileSnapshotStore::make_fetch_path() {
+  return directory_ / fmt::format("fetched.{}{}", ++fetch_count_, kUnfinishedSuffix);
+}
+
+Result<> FileSnapshotStore::commit_fetched(const Path& fetched, const SnapshotReference& reference) {
+  return move_file(fetched, file_path(reference));
+}
+
+void FileSnapshotStore::remove_fetched(const Path& fetched) {
+  std::error_code ignored;
+  std::filesystem::remove(fetched, ignored);
+}
+
+Result<> FileSnapshotStore::verify(const Path& path, const SnapshotReference& reference) const {
+  Sha256 hash;
+  std::uint64_t bytes = 0;
+  auto read = read_chunks(
+      path,
+      [&](std::string_view chunk) {
+        hash.update(chunk);
+        bytes += chunk.size();
+      },
+      stop_);
+  if (!read && read.error().code != Code::not_found) return read;
+  if (read && bytes == reference.size_bytes && hash.finish() == reference.sha256) return {};
+  return read ? fail(errors::SnapshotDamaged{.file = path.string()})
+              : fail(errors::SnapshotMissing{.file = path.string()});
+}
+
+std::uint64_t FileSnapshotStore::bytes_on_disk() const noexcept {
+  return directory_size(directory_);
+}
+
+}  // namespace cc::consensus

@@ -1,0 +1,157 @@
+#include "store/consensus/snapshot/snapshotter.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/check.h"
+#include "store/consensus/logger.h"
+
+namespace cc::consensus {
+namespace {
+
+constexpr std::uint64_t kEntryOverheadBytes = 64;      // overhead of an entry beside its content
+constexpr std::uint64_t kMaxTrailingBytes = 8u << 20;  // entries in memory that a snapshot also contains
+constexpr std::uint64_t kMaxIntervalFactor = 4;         // maximum factor between snapshots of a large state
+constexpr std::uint64_t kStaggerDivisor = 8;           // each node delays its snapshots by this part of the interval
+constexpr std::uint64_t kMaxRetentionFactor = 8;    // so many times snapshot_after_bytes
+
+// A snapshot without a copy.
+Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
+  const SnapshotReference reference{.applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .in_place = true};
+  TRYV(snapshot.sync_in_place());
+  return reference;
+}
+
+}  // namespace
+
+void Snapshotter::on_loaded(SnapshotMetadata metadata, const SnapshotReference& reference) {
+  latest_ = std::move(metadata);
+  in_place_ = reference.in_place;
+  size_ = reference.size_bytes;
+}
+
+void Snapshotter::on_installed(SnapshotMetadata metadata, const SnapshotReference& reference) {
+  latest_ = std::move(metadata);
+  in_place_ = false;
+  entry_sizes_.clear();
+  if (reference.is_empty()) return;
+  size_ = reference.size_bytes;
+  bytes_at_snapshot_ = bytes_applied_;
+}
+
+void Snapshotter::on_entry_applied(std::size_t bytes) {
+  bytes_applied_ += bytes + kEntryOverheadBytes;
+  entry_sizes_.push_back(bytes);
+  if (entry_sizes_.size() > options_.trailing_entries) entry_sizes_.pop_front();
+}
+
+void Snapshotter::set_copy_requested(bool requested, Index last_index) {
+  if (!requested) {
+    copy_request_.reset();
+  } else if (!copy_request_) {
+    copy_request_ = {.min_index = last_index, .requested_at = clock_.now()};
+  }
+}
+
+// The cost of a copy grows with the state: larger states are copied less often, and above Options::copied_state only
+// when a member needs a copy. The nodes take their snapshots at different times.
+std::uint64_t Snapshotter::bytes_between_snapshots(const MemberList& members) const {
+  const std::uint64_t min_bytes = options_.snapshot_after_bytes;
+  const std::uint64_t bytes = should_copy(size_) ? std::clamp(size_, min_bytes, kMaxIntervalFactor * min_bytes) : min_bytes;
+  const auto rank = std::ranges::count_if(members.items, [&](const Member& member) { return member.node < options_.node_id; });
+  return bytes + bytes * static_cast<std::uint64_t>(rank) / kStaggerDivisor;
+}
+
+// Whether to copy the state for a member whose missing entries are no longer in the log. The copy must have everything
+// that was in the log when it was requested, so this waits until that is committed. The wait is limited, because the
+// commit may need that member.
+bool Snapshotter::is_copy_due(Index applied_index) const {
+  if (!copy_request_) return false;
+  return applied_index >= copy_request_->min_index || clock_.now() - copy_request_->requested_at >= options_.election_timeout;
+}
+
+// Keeps entries for a member that installs a copy or was disconnected, if they are not too many: without them it would
+// need another copy.
+bool Snapshotter::should_retain_entries() const {
+  const std::uint64_t max = kMaxRetentionFactor * options_.snapshot_after_bytes;
+  return bytes_applied_ - bytes_at_snapshot_ < max && delegate_.has_lagging_member(latest_.index);
+}
+
+bool Snapshotter::is_due(Index applied_index, const MemberList& members, bool requested) const {
+  const Index entries = applied_index - latest_.index;
+  if (is_copy_due(applied_index)) return entries > 0 || in_place_;
+  if (entries == 0) return false;
+  if (requested) return true;
+  const unsigned max = options_.snapshot_after_entries;
+  const bool due =
+      (max != 0 && entries >= max) || bytes_applied_ - bytes_at_snapshot_ >= bytes_between_snapshots(members);
+  return due && (should_copy(size_) || !should_retain_entries());
+}
+
+void Snapshotter::start(SnapshotMetadata metadata, bool requested) {
+  CHECK(!is_busy() && !storage_.is_saving_snapshot(), is_busy());
+  CHECK(metadata.index >= latest_.index, metadata.index, latest_.index);  // the log may lack the entries in between
+  const bool is_for_member = is_copy_due(metadata.index);
+  const auto makes_copy = [&](std::uint64_t bytes) { return is_for_member || should_copy(bytes); };
+  if (!store_.can_start(makes_copy(size_) ? size_ : 0)) return;
+  auto source = delegate_.begin_snapshot();
+  if (!source) return store_.on_failure(source.error());
+  const std::uint64_t bytes = (*source)->size_bytes();
+  if (!store_.can_start(makes_copy(bytes) ? bytes : 0)) return;
+  current_ = std::make_unique<PendingSnapshot>();
+  current_->source = *std::move(source);
+  current_->metadata = std::move(metadata);
+  current_->bytes_applied = bytes_applied_;
+  current_->makes_copy = makes_copy(bytes);
+  current_->trailing_entries = requested ? 1 : trailing_entry_count();
+  // Keeps the entries after the previous snapshot: nodes that lack older ones need a copy.
+  if (!should_copy(bytes) && !requested)
+    current_->trailing_entries = std::max(current_->trailing_entries, static_cast<unsigned>(current_->metadata.index - latest_.index));
+  storage_.run_in_background(
+      [this] {
+        StateMachine::Snapshot& state = *current_->source;
+        current_->write_result = current_->makes_copy ? store_.write(state) : snapshot_in_place(state);
+      },
+      [this] { on_written(); });
+}
+
+void Snapshotter::on_written() {
+  current_->source.reset();
+  if (closing_) return current_.reset();
+  if (!*current_->write_result) {
+    store_.on_failure(current_->write_result->error());
+    return current_.reset();
+  }
+  // One more entry than in memory: after a restart the first one cannot be sent, it only provides its term.
+  const unsigned trailing_entries = current_->trailing_entries + 1;
+  storage_.save_snapshot(current_->metadata, (**current_->write_result).encode(), trailing_entries);
+}
+
+std::optional<Snapshotter::SnapshotResult> Snapshotter::finish(Result<> result) {
+  const std::unique_ptr<PendingSnapshot> taken = std::move(current_);
+  if (closing_) return std::nullopt;
+  CHECK(taken && taken->write_result && *taken->write_result);  // only a complete snapshot replaces entries of the log
+  if (!result) {
+    store_.on_failure(result.error());
+    return std::nullopt;
+  }
+  const SnapshotReference& reference = **taken->write_result;
+  on_loaded(std::move(taken->metadata), reference);
+  bytes_at_snapshot_ = taken->bytes_applied;
+  store_.on_committed(reference);
+  log.info(in_place_ ? "truncated the log" : "took a snapshot", {{"index", latest_.index}, {"bytes", reference.size_bytes}});
+  return SnapshotResult{.reference = reference, .compact_index = latest_.index - std::min<Index>(taken->trailing_entries, latest_.index)};
+}
+
+// The number of newest entries in memory that fit into kMaxTrailingBytes.
+unsigned Snapshotter::trailing_entry_count() const {
+  unsigned count = 0;
+  std::size_t bytes = 0;
+  for (auto size = entry_sizes_.rbegin(); size != entry_sizes_.rend() && bytes + *size <= kMaxTrailingBytes; ++size) {
+    bytes += *size;
+    ++count;
+  }
+  return std::max(1u, count);  // 0 would remove the whole log
+}
+
+}  // namespace cc::consensus

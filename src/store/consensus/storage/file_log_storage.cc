@@ -1,0 +1,212 @@
+#include "store/consensus/storage/file_log_storage.h"
+
+#include <fcntl.h>
+#include <system_error>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <memory>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "base/check.h"
+#include "base/system/unique_fd.h"
+#include "store/consensus/storage/disk_errors.h"
+#include "store/consensus/storage/errors.h"
+
+namespace cc::consensus {
+namespace {
+
+// Runs `work` on another thread, and passes its result to `on_done`.
+template <typename Work, typename Done>
+void run_for_result(FileLogStorage& files, Work work, Done on_done) {
+  const auto result = std::make_shared<std::optional<decltype(work())>>();
+  files.run_in_background([result, work = std::move(work)]() mutable { result->emplace(work()); },
+            [result, on_done = std::move(on_done)]() mutable { on_done(std::move(**result)); });
+}
+
+}  // namespace
+
+Result<> FileLogStorage::add_error_context(Result<> result, const LocalizedMessage& operation) const {
+  if (result) return result;
+  return fail(errors::RaftLogWriteFailed{.operation = operation, .folder = directory_.path().string(), .cause = result.error()});
+}
+
+Result<> FileLogStorage::bootstrap(const MemberList& members) {
+  CHECK(next_index_ == 1, next_index_);
+  TRY(const auto vote, read_vote(directory_.path()));
+  // Term 1 without a vote is left by a crash in this function.
+  if (vote && (vote->term > 1 || vote->voted_for != 0))
+    return corrupt_log_error(errors::RaftVoteWithoutLog{.folder = directory_.path().string()});
+  TRYV(save_vote(1, 0));
+  const std::string list = members.encode();
+  return add_error_context(write_first_segment(directory_.path(), {.term = 1, .kind = EntryKind::members, .bytes = list}),
+                   errors::RaftMakeLog{});
+}
+
+Result<FileLogStorage::LoadResult> FileLogStorage::load() {
+  TRY(const auto vote, read_vote(directory_.path()));
+  TRY(const auto record, read_snapshot_record(directory_.path()));
+  SnapshotRecord snapshot = record.value_or(SnapshotRecord{});
+  TRY(StoredEntries log, load_segments(directory_.path(), snapshot.metadata));
+  next_index_ = log.first_index + log.entries.size();
+  // Without it the node could vote twice in a term.
+  if (!vote && next_index_ > 1) return corrupt_log_error(errors::RaftLogLacksVote{.folder = directory_.path().string()});
+  if (vote) TRYV(save_vote(vote->term, vote->voted_for));  // after a failed write, it may be in the page cache only
+  return LoadResult{.stored = {.term = vote ? vote->term : 0,
+                           .vote = vote ? vote->voted_for : 0,
+                           .snapshot = std::move(snapshot.metadata),
+                           .first_index = log.first_index,
+                           .entries = std::move(log.entries)},
+                .snapshot_reference = std::move(snapshot.reference)};
+}
+
+Result<> FileLogStorage::save_vote(Term term, MemberId vote) {
+  return add_error_context(write_vote(directory_.path(), {.term = term, .voted_for = vote}), errors::RaftWriteVote{});
+}
+
+void FileLogStorage::append(std::vector<Entry> entries) {
+  CHECK(!is_appending() && !entries.empty(), entries_.size(), entries.size());
+  CHECK(!is_saving_snapshot() || trailing_entries_ > 0);
+  entries_ = std::move(entries);
+  started_at_ = std::chrono::steady_clock::now();
+  advance();
+}
+
+void FileLogStorage::truncate(Index from) {
+  CHECK(!is_appending() && from <= next_index_, from, next_index_);
+  next_index_ = from;
+  truncate_pending_ = true;
+}
+
+void FileLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) {
+  CHECK(!is_saving_snapshot() && (trailing_entries > 0 || !is_appending()), metadata.index, trailing_entries);
+  snapshot_ = {.metadata = metadata, .reference = std::move(reference)};
+  trailing_entries_ = trailing_entries;
+  snapshot_pending_ = true;
+  advance();
+}
+
+void FileLogStorage::close() {
+  closing_ = true;
+  advance();
+}
+
+void FileLogStorage::poll() {
+  if (files_closed_ && disk_.is_idle() && !std::exchange(close_reported_, true)) delegate().on_storage_closed();
+}
+
+Result<> FileLogStorage::probe() const {
+  static constexpr std::array<char, 512> kZeros{};
+  const Path path = directory_.path() / "probe";
+  const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  if (file.get() < 0) return disk_error(errors::RaftFileOpen{}, path, errno);
+  if (::pwrite(file.get(), kZeros.data(), kZeros.size(), 0) < 0 || ::fdatasync(file.get()) != 0)
+    return disk_error(errors::RaftFileWrite{}, path, errno);
+  return {};
+}
+
+void FileLogStorage::run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
+  disk_.run(std::move(work), [this, on_done = std::move(on_done)]() mutable {
+    on_done();
+    advance();
+  });
+}
+
+// Starts what can run now. Called after each request and each completion.
+void FileLogStorage::advance() {
+  if (segment_busy_) return;
+  if (closing_) {
+    if (!disk_.is_idle()) return;
+    if (open_segment_) return close_open_segment();
+    if (spare_segment_) static_cast<void>(std::exchange(spare_segment_, std::nullopt).value().close());  // or the next start does it
+    files_closed_ = true;
+    boost::asio::post(io_, [] {});  // one more turn of the loop, which calls poll()
+    return;
+  }
+  if (snapshot_pending_) {
+    if (open_segment_) return close_open_segment();  // only closed segments can be removed
+    write_snapshot();
+  }
+  if (!is_appending()) return;
+  if (failure_) {
+    segment_busy_ = true;
+    return run_in_background([] {}, [this] { finish_append(fail(*failure_)); });
+  }
+  if (truncate_pending_ || (open_segment_ && !open_segment_->has_capacity_for(entries_))) return close_open_segment();
+  if (!open_segment_) {
+    open_segment_ = std::exchange(spare_segment_, std::nullopt);
+    allocate_spare();
+  }
+  if (open_segment_) write_entries();
+}
+
+// Also carries out truncate().
+void FileLogStorage::close_open_segment() {
+  segment_busy_ = true;
+  auto close = [&directory = directory_.path(), segment = std::exchange(open_segment_, std::nullopt),
+                truncates = std::exchange(truncate_pending_, false), from = next_index_]() mutable -> Result<> {
+    if (segment) TRYV(std::move(*segment).close());
+    return truncates ? truncate_segments(directory, from) : Result<>();
+  };
+  run_for_result(*this, std::move(close), [this](Result<> result) {
+    segment_busy_ = false;
+    if (!result) failure_ = std::move(result).error();
+  });
+}
+
+void FileLogStorage::allocate_spare() {
+  if (std::exchange(allocating_, true)) return;
+  run_for_result(
+      *this, [&directory = directory_.path(), number = ++last_segment_number_] { return OpenSegment::allocate(directory, number); },
+      [this](Result<OpenSegment> segment) {
+        allocating_ = false;
+        if (segment) {
+          spare_segment_ = *std::move(segment);
+        } else if (is_appending() && !open_segment_) {  // otherwise it is tried again when it is needed
+          failure_ = std::move(segment).error();
+        }
+      });
+}
+
+void FileLogStorage::write_entries() {
+  segment_busy_ = true;
+  disk_.write(open_segment_->stage(next_index_, entries_), [this](int error) {
+    if (error == 0) {
+      open_segment_->commit_staged();
+      next_index_ += entries_.size();
+    } else {
+      failure_ = Error{Code::unavailable, std::system_category().message(error)};
+    }
+    finish_append(failure_ ? fail(*failure_) : Result<>());
+    advance();
+  });
+}
+
+void FileLogStorage::finish_append(Result<> result) {
+  segment_busy_ = false;
+  entries_.clear();
+  delegate().on_appended(add_error_context(std::move(result), errors::RaftWriteLog{}), std::chrono::steady_clock::now() - started_at_);
+}
+
+// Appends continue meanwhile, unless the snapshot replaces the log.
+void FileLogStorage::write_snapshot() {
+  snapshot_pending_ = false;
+  auto write = [this, failure = failure_]() -> Result<> {
+    if (failure) return fail(*failure);
+    TRYV(write_snapshot_record(directory_.path(), *snapshot_));
+    if (trailing_entries_ == 0) return truncate_segments(directory_.path(), 0);
+    const Index after = snapshot_->metadata.index + 1;
+    return remove_segments_before(directory_.path(), after - std::min<Index>(trailing_entries_, after));
+  };
+  run_for_result(*this, std::move(write), [this](Result<> result) {
+    if (trailing_entries_ == 0) next_index_ = snapshot_->metadata.index + 1;
+    snapshot_.reset();
+    delegate().on_snapshot_saved(add_error_context(std::move(result), errors::RaftWriteSnapshot{}));
+  });
+}
+
+}  // namespace cc::consensus

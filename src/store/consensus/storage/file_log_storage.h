@@ -1,0 +1,81 @@
+// The log on disk: term and vote, entries in segments, and the reference to the newest snapshot. Why it is our own
+// code: docs/decisions/0002.
+//
+// All calls except probe() are on the log thread, which runs `io` and keeps it from running out of work.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <boost/asio/io_context.hpp>
+
+#include "store/consensus/storage/disk_io.h"
+#include "store/consensus/storage/entry.h"
+#include "store/consensus/storage/log_directory.h"
+#include "store/consensus/storage/log_storage.h"
+#include "store/consensus/storage/metadata_files.h"
+#include "store/consensus/storage/segment_files.h"
+
+namespace cc::consensus {
+
+class FileLogStorage final : public LogStorage {
+ public:
+  FileLogStorage(boost::asio::io_context& io, const LogDirectory& directory) : io_(io), directory_(directory), disk_(io) {}
+  FileLogStorage(const FileLogStorage&) = delete;
+
+  MemberId member_id() const override { return directory_.member_id(); }
+  const Path& path() const override { return directory_.path(); }
+
+  Result<bool> recover() override { return directory_.recover(); }
+  Result<> bootstrap(const MemberList& members) override;
+  Result<LoadResult> load() override;
+  void close() override;
+
+  Result<> save_vote(Term term, MemberId vote) override;
+  Result<Index> read_commit_index() const override { return directory_.read_commit_index(); }
+  Result<> save_commit_index(Index index) override { return directory_.save_commit_index(index); }
+  void append(std::vector<Entry> entries) override;
+  void truncate(Index from) override;
+  void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
+  bool is_appending() const override { return !entries_.empty(); }
+  bool is_saving_snapshot() const override { return snapshot_.has_value(); }
+
+  void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) override;
+  void poll() override;
+  Result<> probe() const override;
+
+ private:
+  void advance();
+  void close_open_segment();
+  void allocate_spare();
+  void write_entries();
+  void finish_append(Result<> result);
+  void write_snapshot();
+  Result<> add_error_context(Result<> result, const LocalizedMessage& operation) const;
+
+  boost::asio::io_context& io_;
+  const LogDirectory& directory_;
+  DiskIo disk_;
+  bool closing_ = false, files_closed_ = false, close_reported_ = false;
+
+  std::optional<OpenSegment> open_segment_, spare_segment_;
+  unsigned last_segment_number_ = 0;  // number of the newest of them
+  bool allocating_ = false;
+  bool segment_busy_ = false;     // it is being written or closed
+  std::optional<Error> failure_;  // the end of the log is unknown, so all further appends fail
+
+  Index next_index_ = 1;  // index of entries_[0]
+  bool truncate_pending_ = false;
+  std::vector<Entry> entries_;
+  std::chrono::steady_clock::time_point started_at_{};  // when the current append() started
+
+  std::optional<SnapshotRecord> snapshot_;
+  unsigned trailing_entries_ = 0;
+  bool snapshot_pending_ = false;
+};
+
+}  // namespace cc::consensus

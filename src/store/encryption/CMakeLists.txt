@@ -1,0 +1,1 @@
+cc_library(encryption EXTERNAL PkgConfig::sodium)

@@ -1,0 +1,343 @@
+#include "store/encryption/inline_values.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "base/crypto/crypto.h"
+#include "base/text/replace_all.h"
+#include "base/text/text.h"
+#include "documents/formats/format.h"
+#include "documents/keys/flat_keys.h"
+#include "documents/edit/set_value.h"
+#include "store/encryption/errors.h"
+
+namespace cc::encryption {
+namespace {
+
+constexpr std::string_view kValuePrefix = kEncryptedValuePrefix;
+constexpr std::string_view kCharacters = kEncryptedValueAlphabet;
+constexpr std::size_t kMinMatchLength = 6;  // a value of this length is recognized within a text
+
+// Finds an incomplete or wrapped value: an application would get the remaining characters.
+std::string_view find_truncated_value(std::string_view text) {
+  constexpr std::size_t kMinPayloadLength = 20;
+  for (std::size_t at = text.find(kValuePrefix); at != std::string_view::npos; at = text.find(kValuePrefix, at + 1)) {
+    const std::size_t end = std::min(text.size(), text.find_first_not_of(kCharacters, at + kValuePrefix.size()));
+    if (end - at - kValuePrefix.size() >= kMinPayloadLength && find_encrypted_value(text.substr(at, end + 1 - at), 0).empty())
+      return text.substr(at, end - at);
+  }
+  return {};
+}
+
+std::vector<std::string_view> find_all_values(std::string_view text) {
+  std::vector<std::string_view> found;
+  for (std::string_view token = find_encrypted_value(text, 0); !token.empty();
+       token = find_encrypted_value(text, static_cast<std::size_t>(token.data() - text.data()) + token.size()))
+    found.push_back(token);
+  return found;
+}
+
+std::string value_scope(const ConfigAddress& address) {
+  return address.environment + "/" + address.application;
+}
+
+// Empty if the text is no Base64.
+std::string decode_token(std::string_view text) {
+  return from_base64url(text.substr(kValuePrefix.size(), text.size() - kValuePrefix.size() - 1)).value_or("");
+}
+
+std::string encode_token(std::string_view bytes) {
+  return fmt::format("{}{})", kValuePrefix, to_base64url(bytes));
+}
+
+std::optional<std::string> decrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view text) {
+  return keyring.decrypt_value(value_scope(address), decode_token(text));
+}
+
+// Replaces sealed values by the result of `replacer`. Returns nothing if no value was replaced.
+template <class Replacer>
+std::optional<std::string> replace_values(std::string_view text, const Replacer& replacer) {
+  std::string out;
+  std::size_t from = 0;
+  for (const std::string_view token : find_all_values(text)) {
+    const std::optional<std::string> updated = replacer(token);
+    if (!updated) continue;
+    const auto at = static_cast<std::size_t>(token.data() - text.data());
+    out.append(text.substr(from, at - from)).append(*updated);
+    from = at + token.size();
+  }
+  if (from == 0) return std::nullopt;
+  return out.append(text.substr(from));
+}
+
+// Escapes text for XML texts and attributes.
+std::string escape_xml_text(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    if (std::string_view("&<>\"'").contains(c) || static_cast<unsigned char>(c) < 0x20) {
+      out += fmt::format("&#{};", static_cast<int>(c));
+    } else {
+      out += c;
+    }
+  }
+  return out;
+}
+
+// How transform_strings() and escape_xml_text() write a value within a text of this format, without the quotes around it.
+std::string escape_for_format(Format format, std::string_view value) {
+  if (format == Format::text) return std::string(value);
+  if (format == Format::xml) return escape_xml_text(value);
+  const std::string notation = candidate_literals(format, "\"", value).front();
+  return format == Format::properties ? notation : notation.substr(1, notation.size() - 2);
+}
+
+// Whether a position of an XML document is between these two.
+bool is_within(std::string_view content, std::size_t at, std::string_view begin, std::string_view end) {
+  const std::size_t start = content.rfind(begin, at);
+  return start != std::string_view::npos && content.find(end, start) > at;
+}
+
+std::size_t line_number_at(std::string_view content, std::string_view part) {
+  return 1 +
+         static_cast<std::size_t>(std::count(content.begin(), content.begin() + (part.data() - content.data()), '\n'));
+}
+
+// Repeats the line of the error in its details.
+std::unexpected<Error> line_error(const auto& error) {
+  return fail(error, boost::json::serialize(
+                         boost::json::object{{"line", error.line.json().template to_number<std::size_t>()}}));
+}
+
+// The keys and values as a client reads them; the content passes check_format().
+FlatKeys flatten_keys(Format format, std::string_view content) {
+  FlatKeys keys;
+  if (!can_flatten(format)) return keys;
+  auto documents = flatten(format, content);
+  if (!documents) return keys;
+  for (FlatDocument& document : *documents)
+    std::ranges::move(document.keys, std::back_inserter(keys));
+  return keys;
+}
+
+// Whether a value can be written at these positions, independent of the actual values.
+Result<> validate_positions(Format format, std::string_view content) {
+  if (format == Format::text) return {};
+  if (format == Format::xml) {
+    for (const std::string_view token : find_all_values(content)) {
+      if (is_within(content, static_cast<std::size_t>(token.data() - content.data()), "<![CDATA[", "]]>"))
+        return line_error(errors::SealedValueInCdata{.line = line_number_at(content, token)});
+    }
+    return {};
+  }
+  const auto placeholder = [](std::string_view) { return std::optional<std::string>("x: \"#'"); };
+  const auto decrypted =
+      transform_strings(format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
+  if (!decrypted) return fail(errors::SealedValueMisplaced{});
+  FlatKeys expected = flatten_keys(format, content);
+  for (FlatKey& entry : expected) {
+    if (!find_encrypted_value(entry.key, 0).empty()) return fail(errors::SealedValueMisplaced{});
+    if (auto updated = replace_values(entry.value, placeholder)) entry.value = *std::move(updated);
+  }
+  if (flatten_keys(format, *decrypted) != expected) return fail(errors::SealedValueMisplaced{});
+  return {};
+}
+
+struct KnownValue {
+  std::string value;
+  std::string_view encrypted;
+};
+
+// The sealed values of a document that do not also appear in it in plain text, the longest first.
+std::vector<KnownValue> known_values(const Keyring& keyring, const ConfigAddress& address, std::string_view previous) {
+  std::vector<KnownValue> known;
+  const std::string others =
+      replace_values(previous, [](std::string_view) { return std::optional<std::string>(""); }).value_or("");
+  for (const std::string_view token : find_all_values(previous)) {
+    auto value = decrypt_value(keyring, address, token);
+    if (value && !others.contains(*value)) known.push_back({.value = *std::move(value), .encrypted = token});
+  }
+  std::ranges::stable_sort(known, std::ranges::greater(), [](const KnownValue& entry) { return entry.value.size(); });
+  return known;
+}
+
+using DisplayedLines = std::multimap<std::string, std::string_view, std::less<>>;  // equal lines stay in their order
+
+// The lines with sealed values, by what a user with permission sees instead.
+DisplayedLines displayed_lines(const Keyring& keyring, const ConfigAddress& address, Document document) {
+  DisplayedLines lines;
+  const auto encrypted = split(document.content, '\n');
+  if (document.format == Format::text) {  // each line alone, since a value with several lines moves those after it
+    for (const std::string_view line : encrypted) {
+      std::string seen = decrypt_values(keyring, address, document.format, line);
+      if (seen != line) lines.emplace(std::move(seen), line);
+    }
+    return lines;
+  }
+  const std::string displayed = decrypt_values(keyring, address, document.format, document.content);
+  const auto seen = split(displayed, '\n');
+  if (seen.size() != encrypted.size()) return lines;  // a text on several lines is displayed on one
+  for (std::size_t i = 0; i < encrypted.size(); ++i)
+    if (encrypted[i] != seen[i]) lines.emplace(seen[i], encrypted[i]);
+  return lines;
+}
+
+// Restores the original lines, including their quotes, where a line is still as it was displayed.
+std::string restore_unchanged_lines(DisplayedLines lines, std::string_view content) {
+  std::string out;
+  for (const std::string_view line : split(content, '\n')) {
+    const auto same = lines.lower_bound(line);
+    const bool is_same = same != lines.end() && same->first == line;
+    out.append(is_same ? same->second : line).push_back('\n');
+    if (is_same && lines.count(line) > 1) lines.erase(same);
+  }
+  out.pop_back();
+  return out;
+}
+
+std::optional<std::string> replace_known_values(std::string_view text, const std::vector<KnownValue>& known) {
+  std::string out(text);
+  for (const KnownValue& entry : known) {
+    if (entry.value.size() >= kMinMatchLength) {
+      out = replace_all(out, entry.value, entry.encrypted);
+    } else if (out == entry.value) {
+      out = entry.encrypted;
+    }
+  }
+  return out == text ? std::nullopt : std::optional(std::move(out));
+}
+
+// Between the passes over a document.
+Result<> check_encryption_deadline(const Deadline& deadline) {
+  if (deadline.is_expired()) return fail(errors::SealingTimeout{});
+  return {};
+}
+
+}  // namespace
+
+bool has_encrypted_values(std::string_view content) {
+  return !find_encrypted_value(content, 0).empty() || !find_truncated_value(content).empty();
+}
+
+std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, std::string_view value) {
+  return encode_token(keyring.encrypt_value(value_scope(address), value));
+}
+
+std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view scope, std::string_view content) {
+  if (keyring.size() < 2) return std::nullopt;
+  return replace_values(content, [&](std::string_view token) {
+    return keyring.reencrypt_value(scope, decode_token(token)).transform(encode_token);
+  });
+}
+
+std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view scope, std::string_view content) {
+  std::vector<std::string> ids;
+  for (const std::string_view token : find_all_values(content)) {
+    const std::string bytes = decode_token(token);
+    if (keyring.decrypt_value(scope, bytes)) ids.push_back(bytes.substr(0, kKeyIdSize));
+  }
+  return ids;
+}
+
+std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content) {
+  const auto decrypt_token = [&](std::string_view token) { return decrypt_value(keyring, address, token); };
+  if (can_flatten(format)) {
+    auto result = transform_strings(format, content, [&](std::string_view text) { return replace_values(text, decrypt_token); });
+    return result ? *std::move(result) : std::string(content);
+  }
+  if (format == Format::text) return replace_values(content, decrypt_token).value_or(std::string(content));
+  const auto as_xml = [&](std::string_view token) -> std::optional<std::string> {
+    const auto at = static_cast<std::size_t>(token.data() - content.data());
+    if (is_within(content, at, "<!--", "-->") || is_within(content, at, "<![CDATA[", "]]>")) return std::nullopt;
+    const auto value = decrypt_token(token);
+    return value ? std::optional(escape_xml_text(*value)) : std::nullopt;
+  };
+  return replace_values(content, as_xml).value_or(std::string(content));
+}
+
+Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content) {
+  const auto tokens = find_all_values(content);
+  if (tokens.size() > kMaxEncryptedValues) {
+    return fail(errors::TooManySealedValues{.count = tokens.size(), .limit = kMaxEncryptedValues});
+  }
+  if (const std::string_view part = find_truncated_value(content); !part.empty())
+    return line_error(errors::SealedValueIncomplete{.line = line_number_at(content, part)});
+  for (const std::string_view token : tokens) {
+    if (decrypt_value(keyring, address, token)) continue;
+    return line_error(errors::SealedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
+  }
+  if (format != Format::text && estimate_parse_cost(format, content, kMaxDocumentParsingCost) > kMaxDocumentParsingCost)
+    return fail(errors::TooLargeForSealedValues{.limit = format_size(kMaxDocumentParsingCost)});
+  return validate_positions(format, content);
+}
+
+std::string rescope_values(const Keyring& keyring, const ConfigAddress& from, std::string_view content, const ConfigAddress& to,
+                        std::string_view previous) {
+  std::map<std::string, std::string> encrypted;  // by value
+  for (const std::string_view token : find_all_values(previous)) {
+    if (auto value = decrypt_value(keyring, to, token)) encrypted.emplace(*std::move(value), token);
+  }
+  const auto rescope = [&](std::string_view token) -> std::optional<std::string> {
+    auto value = decrypt_value(keyring, from, token);
+    if (!value) return std::nullopt;
+    const auto [known, is_new] = encrypted.try_emplace(*std::move(value));
+    if (is_new) known->second = encrypt_value(keyring, to, known->first);
+    return known->second;
+  };
+  return replace_values(content, rescope).value_or(std::string(content));
+}
+
+Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document previous, Document updated, const Deadline& deadline) {
+  TRYV(check_encryption_deadline(deadline));
+  // The same document can also be declared as text.
+  if (!can_flatten(updated.format) && can_flatten(previous.format) && check_format(previous.format, updated.content))
+    updated.format = previous.format;
+  const FlatKeys old = flatten_keys(previous.format, previous.content), current = flatten_keys(updated.format, updated.content);
+  const auto count = [](const FlatKeys& keys, std::string_view encrypted) {
+    return std::ranges::count_if(keys, [&](const FlatKey& entry) { return entry.value.contains(encrypted); });
+  };
+  for (const FlatKey& old_entry : old) {
+    const auto encrypted = find_all_values(old_entry.value);
+    if (encrypted.empty()) continue;
+    TRYV(check_encryption_deadline(deadline));
+    const auto same = std::ranges::find(current, old_entry.key, &FlatKey::key);
+    if (same == current.end() || same->value.empty() || find_all_values(same->value).size() >= encrypted.size()) continue;
+    // Values can also move to other keys, for example in a list with a new item.
+    if (std::ranges::all_of(encrypted, [&](std::string_view token) { return count(current, token) >= count(old, token); }))
+      continue;
+    return fail(errors::SealedValueReplacedByPlain{.key = old_entry.key, .scope = value_scope(address)});
+  }
+  return {};
+}
+
+Result<std::string> restore_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Document previous, Document updated,
+                                  PlaintextPolicy policy, const Deadline& deadline) {
+  const std::vector<KnownValue> known = known_values(keyring, address, previous.content);
+  std::string out(updated.content);
+  if (previous.format == updated.format || updated.format == Format::text)
+    out = restore_unchanged_lines(displayed_lines(keyring, address, previous), out);
+  TRYV(check_encryption_deadline(deadline));
+  if (can_flatten(updated.format)) {
+    auto encrypted = transform_strings(updated.format, out, [&](std::string_view text) { return replace_known_values(text, known); });
+    if (!encrypted && policy == PlaintextPolicy::reject) return encrypted;
+    if (encrypted) out = *std::move(encrypted);
+  } else {
+    for (const KnownValue& entry : known) {
+      if (entry.value.size() < kMinMatchLength) continue;
+      TRYV(check_encryption_deadline(deadline));
+      for (const Format format : {Format::text, previous.format, updated.format})
+        out = replace_all(out, escape_for_format(format, entry.value), entry.encrypted);
+    }
+  }
+  if (policy == PlaintextPolicy::reject)
+    TRYV(check_no_plaintext_downgrade(address, previous, {.format = updated.format, .content = out}, deadline));
+  return out;
+}
+
+}  // namespace cc::get_keyring

@@ -1,0 +1,160 @@
+#include "store/state/apply/audit_quotas.h"
+
+#include <algorithm>
+#include <array>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "model/encrypted_content.h"
+#include "store/state/apply/apply_context.h"
+#include "store/state/apply/change_log.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+namespace {
+
+constexpr std::string_view kChangeBucketPrefix = "changes of ";
+constexpr std::string_view kEncryptedValues = R"("encrypted_values":true)";
+
+bool is_ordinary_change(AuditAction action) {
+  using enum AuditAction;
+  constexpr std::array kOrdinary{config_publish, config_rollback, config_delete,  config_import,  draft_save,
+                                 draft_discard,  draft_promote,   gray_wait,      gray_start,     gray_change,
+                                 gray_promote,   gray_abandon,    cluster_create, cluster_update, cluster_delete};
+  return std::ranges::find(kOrdinary, action) != kOrdinary.end();
+}
+
+}  // namespace
+
+std::string select_change_bucket(std::string_view owner, AuditAction action, std::string_view target,
+                            std::string_view before, std::string_view after) {
+  // Quotes in the texts of users are escaped, so they cannot look like these members.
+  constexpr std::string_view kSecret = R"("secret":true)", kEmergency = R"("emergency":true)";
+  if (!is_ordinary_change(action) || before.contains(kSecret) || after.contains(kSecret) ||
+      after.contains(kEmergency) || after.contains(kEncryptedValues))
+    return std::string(kRetainedAuditBucket);
+  return fmt::format("{}{} in {}", kChangeBucketPrefix, owner, target.substr(0, target.find('/')));
+}
+
+std::string mark_encrypted_values(std::string after, std::string_view content) {
+  if (is_encrypted(content) || find_encrypted_value(content).empty()) return after;
+  return append_json_members(after, std::string(kEncryptedValues));
+}
+
+std::string select_attempt_bucket(std::string_view owner) {
+  return fmt::format("attempts of {}", owner);
+}
+
+AuditQuotas::BucketGroup& AuditQuotas::bucket_group(std::string_view bucket) {
+  if (bucket == kRetainedAuditBucket) return retained_;
+  return bucket.starts_with(kChangeBucketPrefix) ? changes_ : attempts_;
+}
+
+void AuditQuotas::load(Database& database) {
+  for (Rows rows = database.query("SELECT name, records, oldest FROM audit_share"); rows.next();) {
+    BucketGroup& group = bucket_group(rows.get_view(0));
+    group.buckets[rows.get_string(0)] = {.records = rows.get_uint(1), .oldest_id = rows.get_uint(2)};
+    group.records += rows.get_uint(1);
+  }
+}
+
+void AuditQuotas::store(Database& database, const std::string& name, const Bucket& bucket) {
+  database.defer_update("audit_share", "REPLACE INTO audit_share (records, oldest, name) VALUES (?, ?, ?)", name,
+                        {bucket.records, bucket.oldest_id});
+}
+
+void AuditQuotas::add(Database& database, const std::string& bucket, std::uint64_t id) {
+  BucketGroup& group = bucket_group(bucket);
+  Bucket& usage = group.buckets[bucket];
+  if (usage.records++ == 0) usage.oldest_id = id;
+  ++group.records;
+  store(database, bucket, usage);
+}
+
+void AuditQuotas::subtract(Database& database, const std::string& bucket, std::uint64_t records) {
+  BucketGroup& group = bucket_group(bucket);
+  Bucket& usage = group.buckets[bucket];
+  usage.records -= records;
+  group.records -= records;
+  if (usage.records != 0) return store(database, bucket, usage);
+  group.buckets.erase(bucket);
+  database.execute("DELETE FROM audit_share WHERE name = ?", bucket);
+}
+
+void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t previous_audit_id) {
+  enforce_group_limit(context, changes_, context.options.max_audit_changes, previous_audit_id);
+  enforce_group_limit(context, attempts_, context.options.max_audit_attempts, previous_audit_id);
+}
+
+void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records, std::uint64_t previous_audit_id) {
+  if (group.records <= max_records) return;
+  // In steps, because each removal has a lasting record.
+  const std::uint64_t step = std::clamp<std::uint64_t>(max_records / 100, 1, 1000);
+  if (context.cursor.last_audit_id / step == previous_audit_id / step) return;
+  // After an outage of the archive the excess is large. One command must not take long for it.
+  std::uint64_t excess = std::min(group.records - max_records, context.cursor.last_audit_id - previous_audit_id + 10 * step);
+  while (excess > 0) {
+    const auto [name, largest] =
+        *std::ranges::max_element(group.buckets, {}, [](const auto& entry) { return entry.second.records; });
+    const std::uint64_t deleted = delete_oldest(context, name, std::min(excess, largest.records / 16 + 1));
+    if (deleted == 0) return;
+    excess -= deleted;
+  }
+}
+
+// Returns the number of deleted records.
+std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::string& bucket, std::uint64_t count) {
+  Database& db = context.db;
+  const bool is_change_bucket = bucket.starts_with(kChangeBucketPrefix);
+  std::uint64_t& oldest = bucket_group(bucket).buckets[bucket].oldest_id;
+  const std::uint64_t max_id = std::min(context.cursor.archived.max_purgeable_audit_id(), context.cursor.last_audit_id);
+  std::vector<std::uint64_t> ids, gray_revisions;
+  {
+    Rows rows = is_change_bucket ? db.query(
+                                 "SELECT id, iif(action GLOB 'gray.*', revision, 0) FROM audit "
+                                 "WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
+                                 oldest, max_id, bucket, count)
+                           : db.query(
+                                 "SELECT id, 0 FROM attempt WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id "
+                                 "LIMIT ?",
+                                 oldest, max_id, bucket, count);
+    while (rows.next()) {
+      ids.push_back(rows.get_uint(0));
+      if (rows.get_bool(1)) gray_revisions.push_back(rows.get_uint(1));
+    }
+  }
+  for (const std::uint64_t id : ids)
+    is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id) : db.execute("DELETE FROM attempt WHERE id = ?", id);
+  for (const Revision revision : gray_revisions)
+    purge_gray_change(db, revision);
+  oldest = ids.size() == count ? ids.back() + 1 : std::max(oldest, max_id + 1);
+  subtract(db, bucket, ids.size());
+  if (ids.empty()) return 0;
+  context.audit_attempt(
+      {.time = context.now(),
+       .actor = "system",
+       .request_id = context.command.request_id(),
+       .action = std::string(to_string(AuditAction::audit_remove)),
+       .target = bucket,
+       .outcome = "done",
+       .after = to_json_string({{"records", ids.size()}, {"first_id", ids.front()}, {"last_id", ids.back()}}),
+       .node = context.command.proposer()},
+      std::string(kRetainedAuditBucket));
+  return ids.size();
+}
+
+void AuditQuotas::delete_up_to(Database& database, std::uint64_t id) {
+  std::map<std::string, std::uint64_t> deleted;
+  const auto count = [&](Rows rows) {
+    while (rows.next())
+      ++deleted[rows.get_string(0)];
+  };
+  count(database.query("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit) RETURNING share", id));
+  count(database.query("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt) RETURNING share", id));
+  for (const auto& [bucket, records] : deleted)
+    subtract(database, bucket, records);
+}
+
+}  // namespace cc::state

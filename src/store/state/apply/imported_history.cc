@@ -1,0 +1,139 @@
+#include "store/state/apply/imported_history.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "model/migration.h"
+#include "store/state/apply/json_text.h"
+#include "store/state/tables/release_rows.h"
+#include "store/state/queries/page.h"
+#include "store/state/queries/queries_impl.h"
+
+namespace cc::state {
+namespace {
+
+constexpr char kMigrationCursor = 'm';
+
+Timestamp latest_release_time(Database& db, const std::optional<LatestRelease>& latest) {
+  if (!latest) return {};
+  Rows rows = db.query("SELECT time FROM release WHERE id = ?", latest->id);
+  return rows.next() ? rows.get_time(0) : Timestamp{};
+}
+
+void store_history_release(ApplyContext& context, const Release& current, const log::PublishConfigs::Item& item,
+                           Timestamp time) {
+  Release release;
+  release.address = current.address;
+  release.address_text = current.address_text;
+  release.secret = current.secret;
+  release.declared_type = current.declared_type;
+  release.format = parse_format(item.format()).value_or(Format::text);
+  release.content = item.content();
+  release.md5 = item.md5();
+  release.sha256 = item.sha256();
+  release.encrypted_data_key = item.encrypted_data_key();
+  release.comment = item.origin().comment();
+  store_release(context, find_latest_release(context, release.address_text), release, {}, {item.origin().author(), time});
+  context.outcome.set_imported_releases(context.outcome.imported_releases() + 1);
+}
+
+}  // namespace
+
+Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned) {
+  for (const log::PublishConfigs::Item& entry : item.history())
+    TRYV(check_encryption(context, planned.release.address_text, entry.content(), planned.release.secret));
+  if (!item.origin().comment().empty()) planned.release.comment = item.origin().comment();
+  if (item.has_origin()) planned.imported = &item;
+  return {};
+}
+
+void store_imported_history(ApplyContext& context, PlannedRelease& planned) {
+  // A rollback needs no steps. So a content that would need them must not enter the history.
+  if (planned.imported == nullptr || planned.unchanged || planned.rolls_out || planned.immediate_reason == "same_content")
+    return;
+  const Timestamp known = latest_release_time(context.db, planned.before);
+  Timestamp time = known;
+  const auto advance_to = [&](Timestamp target) { time = std::min(std::max(time, target), context.now()); };
+  for (const log::PublishConfigs::Item& entry : planned.imported->history()) {
+    if (from_unix_ms(entry.origin().time_ms()) <= known) continue;
+    advance_to(from_unix_ms(entry.origin().time_ms()));
+    store_history_release(context, planned.release, entry, time);
+  }
+  const log::PublishConfigs::Item::Origin& origin = planned.imported->origin();
+  if (origin.author().empty()) return;
+  // After a rollback, Apollo serves an old release again, since an unknown time.
+  const Timestamp origin_time = from_unix_ms(origin.time_ms());
+  advance_to(origin_time <= known || origin_time < time ? context.now() : origin_time);
+  planned.authorship = Authorship{origin.author(), time};
+}
+
+void record_import(ApplyContext& context, const std::string& address, const std::string& source) {
+  const auto current = find_latest_release(context, address);
+  if (!is_live(current)) {
+    context.db.execute("DELETE FROM imported WHERE key = ?", address);
+    return;
+  }
+  std::string known = source;
+  // An export does not name its part of the product.
+  if (Rows rows = context.db.query("SELECT source FROM imported WHERE key = ?", address);
+      rows.next() && (source == kUnknownSource || source == source_product(rows.get_view(0))))
+    known = rows.get_string(0);
+  context.db.execute("REPLACE INTO imported VALUES (?, ?, ?, ?)", address, current->revision, current->sha256, known);
+}
+
+Result<> apply(ApplyContext& context, const log::PutImportMarks& op) {
+  context.set_action(AuditAction::import_mark, "");
+  int changed = 0;
+  for (const log::PutImportMarks::Mark& mark : op.marks()) {
+    changed +=
+        mark.value().empty()
+            ? context.db.execute("DELETE FROM import_mark WHERE name = ?", mark.name())
+            : context.db.execute(
+                  "INSERT INTO import_mark VALUES (?1, ?2) ON CONFLICT DO UPDATE SET value = ?2 WHERE value <> ?2",
+                  mark.name(), mark.value());
+  }
+  if (changed == 0) {
+    context.audit_unchanged();
+  } else {
+    context.audit_change("", to_json_string({{"marks", changed}}));
+  }
+  return {};
+}
+
+Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& prefix, const PageRequest& page,
+                                                       const VisibilityFilter& visible) const {
+  TRY(const std::string after, decode_cursor(page, kMigrationCursor));
+  return query([&](Database& db) -> Result<Page<MigratedConfig>> {
+    Page<MigratedConfig> found;
+    Rows rows = db.query(
+        "SELECT i.key, i.source, r.revision <> i.revision, c.deleted FROM imported i CROSS JOIN config c ON c.key = "
+        "i.key CROSS JOIN release r ON r.id = c.release WHERE i.key > ? ORDER BY i.key",
+        std::max(prefix, after));
+    while (rows.next() && rows.get_view(0).starts_with(prefix)) {
+      if (visible && !visible(ConfigAddress::from_parts(split_address(rows.get_view(0))))) continue;
+      MigratedConfig item{
+          .address = rows.get_string(0), .source = rows.get_string(1), .modified_locally = rows.get_bool(2), .deleted = rows.get_bool(3)};
+      if (!add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.address; }))
+        break;
+    }
+    return found;
+  });
+}
+
+Result<Page<ImportMark>> Queries::list_import_marks(const std::string& prefix, const PageRequest& page) const {
+  TRY(const std::string after, decode_cursor(page, kMigrationCursor));
+  return query([&](Database& db) -> Result<Page<ImportMark>> {
+    Page<ImportMark> found;
+    Rows rows = db.query("SELECT name, value FROM import_mark WHERE name >= ? AND name <> ? ORDER BY name",
+                         std::max(prefix, after), after);
+    while (rows.next() && rows.get_view(0).starts_with(prefix)) {
+      ImportMark item{.name = rows.get_string(0), .value = rows.get_string(1)};
+      if (!add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.name; }))
+        break;
+    }
+    return found;
+  });
+}
+
+}  // namespace cc::state

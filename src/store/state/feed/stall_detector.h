@@ -1,0 +1,34 @@
+// Detects that the leader does not write a projection, on a node that can only read its position.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string_view>
+
+#include "base/clock.h"
+#include "store/state/feed/change_feed.h"
+
+namespace cc::state {
+
+inline constexpr std::string_view kProjectionStalledMessage =
+    "changes are missing, and none was written for at least 10 seconds. The status on the leader shows the reason";
+
+class StallDetector {
+ public:
+  // Call it after each check. `behind`: whether the state has changes after `position`. A projection that is catching up is
+  // not stalled, however old the missing changes are.
+  bool is_stalled(const FeedPosition& position, bool behind, SteadyTime now) {
+    if (!behind || position != position_) behind_since_.reset();
+    if (behind && !behind_since_) behind_since_ = now;
+    position_ = position;
+    return behind_since_ && now - *behind_since_ >= kStallTimeout;
+  }
+
+ private:
+  static constexpr std::chrono::seconds kStallTimeout{10};
+
+  FeedPosition position_;
+  std::optional<SteadyTime> behind_since_;  // when it was first found behind at `position_`
+};
+
+}  // namespace cc::state

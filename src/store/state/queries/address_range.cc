@@ -1,0 +1,58 @@
+#include "store/state/queries/address_range.h"
+
+#include <array>
+
+namespace cc::state {
+namespace {
+
+std::array<const std::string*, 3> filter_segments(const ConfigFilter& filter) {
+  return {&filter.environment, &filter.application, &filter.cluster};
+}
+
+bool matches_segment(const std::string& expected, std::string_view part) {
+  return expected.empty() || expected == part;
+}
+
+// The key with `expected` from `head` on, if that is greater than the key. Otherwise the first key after all keys with
+// this head, which ends with '/'.
+std::optional<std::string> next_seek_target(std::string_view address, std::size_t head, const std::string& expected) {
+  std::string next(address.substr(0, head));
+  if (address.substr(head) < expected) return next + expected;
+  if (next.empty()) return std::nullopt;
+  next.back() = '/' + 1;
+  return next;
+}
+
+}  // namespace
+
+std::string AddressRange::start_address(const std::string& after) const {
+  if (!after.empty()) return after + '\0';  // the first text after the key
+  std::string from;
+  for (const std::string* expected : filter_segments(filter_)) {
+    if (expected->empty()) return from;
+    from += *expected + '/';
+  }
+  return from + filter_.prefix;
+}
+
+bool AddressRange::matches_parts(std::string_view address) const {
+  const AddressParts parts = split_address(address);
+  return matches_segment(filter_.environment, parts.environment) && matches_segment(filter_.application, parts.application) &&
+         matches_segment(filter_.cluster, parts.cluster) && parts.name.starts_with(filter_.prefix);
+}
+
+bool AddressRange::matches_text(std::string_view address) const {
+  return filter_.search_in != ConfigFilter::SearchTarget::names || address.contains(filter_.text);
+}
+
+std::optional<std::string> AddressRange::next_match(std::string_view address) const {
+  std::size_t head = 0;  // the key matches up to this position
+  for (const std::string* expected : filter_segments(filter_)) {
+    const std::size_t slash = address.find('/', head);
+    if (!expected->empty() && address.substr(head, slash - head) != *expected) return next_seek_target(address, head, *expected + '/');
+    head = slash + 1;
+  }
+  return next_seek_target(address, head, filter_.prefix);
+}
+
+}  // namespace cc::state

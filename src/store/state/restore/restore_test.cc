@@ -1,0 +1,633 @@
+#include "store/state/restore/restore.h"
+
+#include <map>
+#include <random>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/crypto/crypto.h"
+#include "base/error_matchers.h"
+#include "model/change_request.h"
+#include "model/encrypted_content.h"
+#include "store/state/sqlite/inspect_file.h"
+#include "store/state/state_fixture.h"
+
+namespace cc::state {
+namespace {
+
+using testing::ElementsAre;
+using testing::Field;
+using testing::HasSubstr;
+using LaterChanges = RestoreOptions::LaterChanges;
+
+class RestoreTest : public StateTest {
+ protected:
+  // A copy of the current state.
+  Path copy(const std::string& name) {
+    const Path to = directory.path() / name;
+    EXPECT_TRUE(state->begin_snapshot().value()->write(to));
+    return to;
+  }
+  ChangesSinceBackup since(Revision from) {
+    Position earlier = state->position();
+    earlier.revision = from;
+    return compute_changes_since_backup(file, earlier, wall_at(5000)).value();
+  }
+  static Timestamp wall_at(std::int64_t seconds) { return Timestamp(std::chrono::milliseconds(kStartTimeMs + 1000 * seconds)); }
+  // Replaces the state of the test by `backup`.
+  Position restore(const Path& backup, const RestoreOptions& restore_options) {
+    auto restored = restore_state(backup, restore_options);
+    EXPECT_TRUE(restored) << (restored ? "" : restored.error().message);
+    state.reset();
+    std::filesystem::remove(file);
+    std::filesystem::rename(backup, file);
+    reopen();
+    return restored ? *restored : Position{};
+  }
+  void create_key(const std::string& id) {
+    log::Command command = commands.make();
+    command.mutable_create_access_key()->set_id(id);
+    command.mutable_create_access_key()->add_applications("shop");
+    command.mutable_create_access_key()->set_encrypted_text("with the old key");
+    run_ok(command);
+  }
+  void delete_user(const std::string& name) {
+    log::Command command = commands.make();
+    command.mutable_delete_user()->set_name(name);
+    run_ok(command);
+  }
+  void open_request(const std::string& config) {
+    log::Command command = commands.make();
+    log::ChangeItem& item = *command.mutable_put_change_request()->add_items();
+    set_address(*item.mutable_address(), config);
+    item.set_format("yaml");
+    item.set_content("a: 2\n");
+    run_ok(command);
+  }
+  // "name, password hash, number of roles" of the enabled users.
+  std::vector<std::string> enabled_users() const {
+    std::vector<std::string> all;
+    const IdentityData identity = state->read_identity().value();
+    for (const User& user : identity.users) {
+      if (!user.disabled)
+        all.push_back(user.name + ", " + user.password_hash + ", " + std::to_string(user.grants.size()));
+    }
+    return all;
+  }
+  std::string content(const std::string& address) const {
+    const ReleasePtr found = release(address);
+    return found == nullptr ? "(never was)" : found->deleted ? "(deleted)" : found->content.unchecked_bytes();
+  }
+};
+
+TEST_F(RestoreTest, KeepsTheRevisionOfUnchangedConfigs) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const StateSummary before = summarize_state(file).value();
+  const Path backup = copy("backup.db");
+  const Position position = restore(backup, {.later_changes = LaterChanges::none});
+  EXPECT_EQ(summarize_state(file).value(), before);
+  EXPECT_EQ(position.revision, before.position.revision);
+  EXPECT_GT(position.applied_index, before.position.applied_index) << "it begins another log";
+}
+
+TEST_F(RestoreTest, PublishesChangedConfigsWithNewerRevisions) {
+  run_ok(commands.publish("dev/shop/default/changed.yaml", "a: 1"));
+  run_ok(commands.publish("dev/shop/default/same.yaml", "b: 1"));
+  const Revision same = revision();
+  run_ok(commands.publish("dev/shop/default/deleted.yaml", "c: 1"));
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.publish("dev/shop/default/changed.yaml", "a: 2"));
+  run_ok(commands.publish("dev/shop/default/changed.yaml", "a: 3"));
+  run_ok(commands.remove("dev/shop/default/deleted.yaml"));
+  run_ok(commands.publish("dev/new/default/new.yaml", "d: 1"));
+  const Revision seen = revision();
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "last night's"});
+
+  EXPECT_GT(revision(), seen);
+  EXPECT_EQ(content("dev/shop/default/changed.yaml"), "a: 1");
+  EXPECT_EQ(content("dev/shop/default/same.yaml"), "b: 1");
+  EXPECT_EQ(content("dev/shop/default/deleted.yaml"), "c: 1");
+  EXPECT_EQ(content("dev/new/default/new.yaml"), "(deleted)") << "watchers that have it are notified of the deletion";
+  EXPECT_EQ(release("dev/shop/default/same.yaml")->revision, same) << "watchers of unchanged configs are not notified";
+  for (const char* address : {"dev/shop/default/changed.yaml", "dev/shop/default/deleted.yaml", "dev/new/default/new.yaml"})
+    EXPECT_GT(release(address)->revision, seen) << address;
+  EXPECT_EQ(release("dev/shop/default/changed.yaml")->number, 4u) << "3 was given out, for another content";
+  EXPECT_THAT(release("dev/shop/default/changed.yaml")->comment, HasSubstr("last night's"));
+}
+
+TEST_F(RestoreTest, ReportsConfigsPublishedOrDeletedSinceTheBackup) {
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  run_ok(commands.remove("dev/shop/default/a.yaml"));
+  const ChangesSinceBackup newer = since(at_backup);
+  restore(backup, {.later_changes = LaterChanges::known, .changes = newer});
+  EXPECT_EQ(content("dev/shop/default/a.yaml"), "(deleted)");
+  run_ok(commands.publish("dev/shop/default/b.yaml", "b: 1"));
+  EXPECT_EQ(summarize_state(file).value().releases, 2u);
+  EXPECT_GT(compute_changes_since_backup(file, {.revision = 0, .cluster_id = newer.cluster_id}, {}).value().last_release_id,
+            newer.last_release_id)
+      << "no number of a release is given out twice: the archive goes by them";
+}
+
+TEST_F(RestoreTest, PublishesAllConfigsWithMuchHigherRevisionsIfNothingIsKnown) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  run_ok(commands.publish("dev/shop/default/b.yaml", "b: 1"));
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  restore(backup, {.later_changes = LaterChanges::unknown});
+  EXPECT_GT(revision(), at_backup + 999'999'999);
+  EXPECT_EQ(release("dev/shop/default/a.yaml")->revision, revision());
+  EXPECT_EQ(release("dev/shop/default/b.yaml")->revision, revision());
+  EXPECT_EQ(content("dev/shop/default/a.yaml"), "a: 1");
+}
+
+TEST_F(RestoreTest, UsesHigherRevisionsWhenRepeated) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const Path first = copy("first.db");
+  const Path second = copy("second.db");
+  restore(first, {.later_changes = LaterChanges::unknown});
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
+  const Position seen = state->position();
+  const Position again = restore(second, {.later_changes = LaterChanges::unknown, .replaced_position = seen});
+  EXPECT_GT(again.revision, seen.revision);
+  EXPECT_GT(again.applied_index, seen.applied_index) << "a node that has the first one's log must not take the two for one";
+}
+
+// Otherwise, the revisions of these changes would be used again, for other contents.
+TEST_F(RestoreTest, IsRefusedIfClientsMayHaveSeenChangesThatAreNotGiven) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
+  const ChangesSinceBackup outdated = since(at_backup);
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
+  const Position replaced = state->position();
+
+  const auto refused = restore_state(backup, {.later_changes = LaterChanges::known, .changes = outdated, .replaced_position = replaced});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, Code::conflict);
+  EXPECT_THAT(refused.error(), HasReason("node_changed_since_comparison"));
+  const auto moved = restore_state(backup, {.later_changes = LaterChanges::none, .replaced_position = replaced});
+  ASSERT_FALSE(moved);
+  EXPECT_THAT(moved.error(), HasReason("node_newer_than_backup"));
+  EXPECT_TRUE(restore_state(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .replaced_position = replaced}));
+}
+
+// One node was restored with an outdated comparison. Another node refused it, and all were restored again.
+TEST_F(RestoreTest, CanBeRepeatedWithANewerComparison) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const Path first = copy("first.db");
+  const Path second = copy("second.db");
+  const Path other = copy("other.db");
+  const Revision at_backup = revision();
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
+  const RestoreOptions outdated{.later_changes = LaterChanges::known, .changes = since(at_backup), .replaced_position = state->position()};
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
+  RestoreOptions latest{.later_changes = LaterChanges::known, .changes = since(at_backup), .replaced_position = state->position()};
+
+  const Position other_position = restore_state(other, latest).value();
+  latest.replaced_position = restore_state(first, outdated).value();
+  const Position again = restore_state(second, latest).value();
+  EXPECT_EQ(again.revision, other_position.revision);
+  EXPECT_EQ(again.applied_index, other_position.applied_index);
+}
+
+// Subscriptions to an application are notified by these records.
+TEST_F(RestoreTest, RecordsTheApplicationsWhoseConfigsItChanges) {
+  for (const char* address : {"dev/shop/default/a.yaml", "dev/mail/default/a.yaml", "prod/shop/default/a.yaml"})
+    run_ok(commands.publish(address, "a: 1"));
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
+  run_ok(commands.publish("dev/shop/default/b.yaml", "b: 2"));
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "last night's"});
+  AuditFilter filter;
+  filter.action = "config.restore";
+  EXPECT_THAT(audit(filter), ElementsAre(Field(&AuditRecord::target, "dev/shop")));
+}
+
+// The archive has the records of refused requests that came after the comparison.
+TEST_F(RestoreTest, DoesNotReuseIdsOfLaterAuditRecords) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const Path backup = copy("backup.db");
+  const ChangesSinceBackup newer = since(revision());
+  EXPECT_NE(run(commands.remove("dev/shop/default/none.yaml")).code(), 0);
+  const std::uint64_t refused = newer.last_audit_id + 1;
+  restore(backup, {.later_changes = LaterChanges::known, .changes = newer, .replaced_position = state->position()});
+  EXPECT_GT(audit().front().id, refused + 1);
+}
+
+TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.put_user("li"));
+  const ChangesSinceBackup newer = since(at_backup);
+  EXPECT_THAT(newer.other_changes, ElementsAre(Field(&ChangesSinceBackup::OtherChange::action, HasSubstr("user"))));
+  restore(backup, {.later_changes = LaterChanges::known, .changes = newer, .backup_name = "last night's"});
+  for (const User& user : state->read_identity().value().users)
+    EXPECT_EQ(user.token_epoch, revision()) << user.name;
+  const AuditRecord latest = audit().front();
+  EXPECT_EQ(latest.action, "cluster.restore");
+  EXPECT_EQ(latest.target, "last night's");
+  EXPECT_GT(latest.id, newer.last_audit_id);
+}
+
+TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
+  for (const char* name : {"deleted", "demoted", "disabled", "recreated", "renewed", "same"}) {
+    run_ok(commands.put_user(name, "old"));
+    run_ok(commands.grant(name, "viewer"));
+  }
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  delete_user("deleted");
+  run_ok(commands.grant("demoted", "viewer", "", true));
+  log::Command disable = commands.put_user("disabled", "");
+  disable.mutable_put_user()->set_disabled(true);
+  run_ok(disable);
+  delete_user("recreated");
+  run_ok(commands.put_user("recreated", "of another person"));
+  run_ok(commands.grant("recreated", "viewer"));
+  run_ok(commands.put_user("renewed", "new"));
+  run_ok(commands.grant("same", "admin"));
+  run_ok(commands.put_user("intruder"));
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+
+  EXPECT_THAT(enabled_users(),
+              ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
+}
+
+TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
+  const auto change_member = [&](const std::string& name, bool group, bool admin, bool remove) {
+    log::Command command = commands.make();
+    log::ChangeTeamMember& op = *command.mutable_change_team_member();
+    op.set_team("sales");
+    op.set_name(name);
+    op.set_group(group);
+    op.set_admin(admin);
+    op.set_remove(remove);
+    op.add_checked_grants()->set_role("viewer");
+    run_ok(command);
+  };
+  const auto change_role = [&](const std::string& role, bool revoke) {
+    log::Command command = commands.make();
+    command.mutable_change_team_grant()->set_team("sales");
+    command.mutable_change_team_grant()->set_role(role);
+    command.mutable_change_team_grant()->set_revoke(revoke);
+    run_ok(command);
+  };
+  const auto set_groups = [&](const std::vector<std::string>& names) {
+    log::Command command = commands.put_user("promoted", "");
+    command.mutable_put_user()->mutable_groups()->mutable_names()->Assign(names.begin(), names.end());
+    run_ok(command);
+  };
+  run_ok(commands.put_team("sales"));
+  for (const std::string name : {"demoted", "promoted", "removed"}) {
+    run_ok(commands.put_user(name));
+    change_member(name, false, name == "demoted", false);
+  }
+  change_member("leads", true, true, false);
+  set_groups({"leads", "staff"});
+  change_role("viewer", false);
+  change_role("publisher", false);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  change_role("publisher", true);
+  change_member("demoted", false, false, false);
+  change_member("promoted", false, true, false);
+  change_member("removed", false, false, true);
+  change_member("leads", true, false, true);
+  set_groups({"new", "staff"});
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+
+  const IdentityData identity = state->read_identity().value();
+  const Team& sales = identity.teams.at(0);
+  EXPECT_THAT(sales.members, ElementsAre(TeamMember{.name = "demoted"}, TeamMember{.name = "promoted"}));
+  EXPECT_TRUE(sales.groups.empty());
+  EXPECT_THAT(sales.grants, ElementsAre(Field(&Grant::role, Role::viewer)));
+  EXPECT_THAT(identity.users.at(2).groups, ElementsAre("staff"));  // after admin and demoted
+}
+
+TEST_F(RestoreTest, KeepsAPersonOutWhoCameAndWasDisabledAfterTheBackup) {
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  for (const bool disabled : {false, true}) {
+    log::Command command = commands.make();
+    command.mutable_put_user()->set_name(disabled ? "intruder" : "newcomer");
+    command.mutable_put_user()->set_account(disabled ? "account-1" : "account-2");
+    command.mutable_put_user()->set_disabled(disabled);
+    run_ok(command);
+  }
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+
+  const std::vector<User> users = state->read_identity().value().users;
+  ASSERT_THAT(users, ElementsAre(Field(&User::name, "admin"), Field(&User::external_account, "account-1")));
+  EXPECT_TRUE(users.back().disabled);
+}
+
+TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
+  const auto give = [&](const std::string& application, const std::string& team) {
+    log::Command command = commands.make();
+    command.mutable_put_application()->set_name(application);
+    command.mutable_put_application()->set_team(team);
+    log::PutApplication::ConfigTeam& owned = *command.mutable_put_application()->add_config_teams();
+    owned.set_config("a.yaml");
+    owned.set_team(team);
+    run_ok(command);
+  };
+  run_ok(commands.put_team("sales"));
+  run_ok(commands.put_team("travel"));
+  give("kept", "sales");
+  give("moved", "sales");
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  give("moved", "travel");
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+
+  const IdentityData identity = state->read_identity().value();
+  for (const Application& entry : identity.applications) {
+    EXPECT_EQ(entry.team, entry.name == "kept" ? "sales" : "") << entry.name;
+    EXPECT_EQ(entry.config_teams.contains("a.yaml"), entry.name == "kept") << entry.name;
+  }
+}
+
+TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
+  const auto set_open = [&](const std::string& application, bool open) {
+    log::Command command = commands.make();
+    log::PutApplication& op = *command.mutable_put_application();
+    op.set_name(application);
+    *(open ? op.add_allow_anonymous_read() : op.add_deny_anonymous_read()) = "dev";
+    run_ok(command);
+  };
+  set_open("kept", true);
+  set_open("closed", true);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  set_open("closed", false);
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+
+  const IdentityData identity = state->read_identity().value();
+  for (const Application& entry : identity.applications)
+    EXPECT_EQ(entry.anonymous_read.size(), entry.name == "kept" ? 1u : 0u) << entry.name;
+}
+
+TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
+  run_ok(commands.put_user("li", "old"));
+  const Path older = copy("older.db");
+  run_ok(commands.put_user("li", "new"));
+  const Path newer = copy("newer.db");
+  const Revision at_newer = revision();
+  restore(older, {.later_changes = LaterChanges::unknown});
+  restore(newer, {.later_changes = LaterChanges::known, .changes = since(at_newer)});
+  EXPECT_THAT(enabled_users(), ElementsAre("admin, $argon2id$of-admin, 1", "li, new, 0"));
+}
+
+TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  run_ok(commands.put_user("li", "of li"));
+  run_ok(commands.grant("li", "admin"));
+  delete_user("admin");
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  EXPECT_THAT(enabled_users(), ElementsAre("li, of li, 1"));
+}
+
+TEST_F(RestoreTest, DoesNotGiveADeletedApplicationBackToAKey) {
+  log::Command key = commands.make();
+  key.mutable_create_access_key()->set_id("ck_1");
+  key.mutable_create_access_key()->add_applications("ledger");
+  key.mutable_create_access_key()->add_applications("old");
+  run_ok(key);
+  log::Command create = commands.make();
+  create.mutable_put_application()->set_name("old");
+  run_ok(create);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  log::Command remove = commands.make();
+  remove.mutable_delete_application()->set_name("old");
+  run_ok(remove);
+
+  restore(backup, {.later_changes = LaterChanges::partially_known, .changes = since(at_backup)});
+
+  EXPECT_THAT(state->read_identity().value().access_keys.at(0).applications, ElementsAre("ledger"));
+}
+
+TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
+  create_key("ck_leaked");
+  create_key("ck_used");
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  log::Command revoke = commands.make();
+  revoke.mutable_revoke_access_key()->set_id("ck_leaked");
+  run_ok(revoke);
+  log::Command rotate = commands.make();
+  rotate.mutable_put_keyring()->set_wrapped_keyring("newer keys");
+  run_ok(rotate);
+  log::Command reencrypt = commands.make();
+  log::Reencrypt::Item& again = *reencrypt.mutable_reencrypt()->add_items();
+  again.set_kind(std::to_underlying(EncryptedItem::Kind::access_key));
+  again.set_address("ck_used");
+  again.set_number(1);
+  again.set_old_sha256(sha256("with the old key"));
+  again.set_content("with the new key");
+  run_ok(reencrypt);
+
+  restore(backup, {.later_changes = LaterChanges::partially_known, .changes = since(at_backup)});
+
+  const std::vector<AccessKey> keys = state->read_identity().value().access_keys;
+  ASSERT_EQ(keys.size(), 2u);
+  EXPECT_TRUE(keys[0].revoked);
+  EXPECT_FALSE(keys[1].revoked);
+  EXPECT_EQ(keys[1].token, "with the new key");
+  EXPECT_EQ(state->read_keyring().value(), "newer keys");
+}
+
+TEST_F(RestoreTest, NeitherReopensWithdrawnChangeRequestsNorReusesTheirNumbers) {
+  open_request(kAddress);
+  const Path backup = copy("backup.db");
+  const Revision at_backup = revision();
+  log::Command withdraw = commands.make();
+  withdraw.mutable_review_change_request()->set_number(1);
+  withdraw.mutable_review_change_request()->set_verdict("withdraw");
+  run_ok(withdraw);
+  open_request(kAddress);
+
+  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+
+  open_request(kOtherAddress);
+  EXPECT_EQ(queries.get_change_request(1).value().status, "withdrawn");
+  EXPECT_FALSE(queries.get_change_request(2));
+  EXPECT_TRUE(queries.get_change_request(3));
+}
+
+TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
+  run_ok(commands.publish(kAddress, "a: 1"));
+  run_ok(commands.publish(kAddress, "a: 2"));
+  restore(copy("backup.db"), {.later_changes = LaterChanges::unknown});
+  EXPECT_EQ(release(kAddress)->number, 1'000'003u);
+  const log::Outcome created = run_ok(commands.publish(kOtherAddress, "b: 1"));
+  EXPECT_EQ(created.published(0).release_number(), 1'000'003u) << "the lost data may have had this config";
+  EXPECT_TRUE(created.published(0).is_first_release());
+  open_request(kAddress);
+  EXPECT_TRUE(queries.get_change_request(1'000'001));
+
+  EXPECT_EQ(summarize_state(file).value().releases, 4u) << "skipped versions do not count for the retention";
+  EXPECT_TRUE(queries.find_purge_candidates({.max_releases = 3}, Timestamp(), 100).value().release_ids.empty());
+  EXPECT_THAT(queries.find_purge_candidates({.max_releases = 2}, Timestamp(), 100).value().release_ids, ElementsAre(1u));
+}
+
+TEST_F(RestoreTest, RejectsFilesOfAnotherState) {
+  const Path backup = copy("backup.db");
+  ChangesSinceBackup other = since(revision());
+  other.backup_revision += 1;
+  EXPECT_EQ(restore_state(backup, {.later_changes = LaterChanges::known, .changes = other}).error().code, Code::conflict);
+  EXPECT_EQ(compute_changes_since_backup(file, {.revision = 1, .cluster_id = "another"}, {}).error().code, Code::conflict);
+  EXPECT_THAT(compute_changes_since_backup(file, {.revision = revision() + 1, .cluster_id = other.cluster_id}, {}).error(),
+              HasReason("compared_state_older"));
+}
+
+// With random histories: a client that has seen all changes, and then receives the changes after the restore, has the
+// same data as a read.
+TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
+  const unsigned seed = std::random_device{}();
+  SCOPED_TRACE(seed);
+  std::mt19937 random(seed);
+  const auto random_address = [&] { return "dev/shop/default/" + std::to_string(random() % 12); };
+  std::map<std::string, std::string> watcher;  // the configs that the client has
+  const auto look = [&](Revision after) {
+    for (const ReleasePtr& entry : releases()) {
+      if (entry->revision <= after) continue;
+      if (entry->deleted)
+        watcher.erase(entry->address_text);
+      else
+        watcher[entry->address_text] = entry->content.unchecked_bytes();
+    }
+  };
+  const auto change = [&] {
+    if (random() % 3 == 0) {
+      run(commands.remove(random_address()));
+    } else {
+      run(commands.publish(random_address(), "v: " + std::to_string(random() % 5)));
+    }
+  };
+  for (int round = 0; round < 20; ++round) {
+    for (unsigned i = random() % 20; i > 0; --i)
+      change();
+    const Path backup = copy("backup.db");
+    const Revision at_backup = revision();
+    for (unsigned i = random() % 20; i > 0; --i)
+      change();
+    const Revision seen = revision();
+    watcher.clear();
+    look(0);
+    restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "x"});
+    ASSERT_GT(revision(), seen);
+    look(seen);
+    std::map<std::string, std::string> read;
+    for (const ReleasePtr& entry : releases())
+      if (!entry->deleted) read[entry->address_text] = entry->content.unchecked_bytes();
+    ASSERT_EQ(watcher, read) << "round " << round;
+  }
+}
+
+// The restored release has the same content, but another version.
+TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
+  run_ok(commands.publish(kAddress, "a: 1\n"));
+  run_ok(commands.save_draft(kAddress, "a: 2\n", 1));
+  log::Command start = commands.make();
+  set_address(*start.mutable_put_gray_release()->mutable_address(), kAddress);
+  start.mutable_put_gray_release()->set_name("canary");
+  log::PublishConfigs content;
+  *start.mutable_put_gray_release()->mutable_content() = CommandFactory::add(content, kAddress, "a: 2\n");
+  run_ok(start);
+  log::Command open = commands.make();
+  log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
+  set_address(*item.mutable_address(), kAddress);
+  item.set_format("yaml");
+  item.set_content("a: 2\n");
+  run_ok(open);
+
+  restore(copy("backup.db"), {.later_changes = LaterChanges::unknown});
+
+  const ReleasePtr restored = release(kAddress);
+  EXPECT_GT(restored->number, 1u);
+  EXPECT_EQ(queries.get_draft(restored->address).value().base_release, restored->number);
+  EXPECT_EQ(queries.list_gray_releases(kAddress, false, {}).value().at(0).base_release, restored->number);
+  const ProposedConfig proposed = queries.get_change_request(1).value().configs.at(0);
+  EXPECT_EQ(proposed.base_release, restored->number);
+  EXPECT_EQ(proposed.base_revision, restored->revision);
+}
+
+TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
+  log::Command encrypt = commands.make();
+  encrypt.mutable_put_keyring()->set_wrapped_keyring("keys");
+  run_ok(encrypt);
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const Path unused = copy("unused.db");
+  EXPECT_TRUE(drop_unused_keyring(unused).value());
+  EXPECT_EQ(read_file_keyring(unused).value(), "");
+  {
+    const auto dropped = State::open(unused).value();
+    log::Command in_clear = commands.publish("dev/shop/default/password.txt", "correct-horse");
+    in_clear.mutable_publish_configs()->mutable_configs(0)->set_secret(true);
+    ASSERT_TRUE(dropped->apply(dropped->position().applied_index + 1, in_clear.SerializeAsString()));
+    EXPECT_TRUE(dropped->take_changes().events.empty()) << "no secret is stored in clear until there is a new keyring";
+  }
+
+  log::Command subscribe = commands.make();
+  log::PutSubscription& op = *subscribe.mutable_put_subscription();
+  op.set_name("chat");
+  op.set_receiver_type("webhook");
+  op.set_language("en");
+  op.set_url(std::string(kEncryptedMagic) + "address");
+  run_ok(subscribe);
+  EXPECT_FALSE(drop_unused_keyring(copy("subscription.db")).value());
+  log::Command unsubscribe = commands.make();
+  unsubscribe.mutable_delete_subscription()->set_name("chat");
+  run_ok(unsubscribe);
+
+  run_ok(commands.publish("dev/shop/default/a.yaml", "password: SEALED(abc)"));
+  EXPECT_FALSE(drop_unused_keyring(copy("value.db")).value());
+}
+
+// Restores two nodes from the same backup.
+TEST_F(RestoreTest, HasTheSameResultOnAllNodes) {
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
+  const Path item = copy("one.db");
+  const Path two = copy("two.db");
+  const Revision at_backup = revision();
+  run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
+  const RestoreOptions restore_options{.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "x"};
+  ASSERT_TRUE(restore_state(item, restore_options));
+  ASSERT_TRUE(restore_state(two, restore_options));
+  EXPECT_EQ(State::open(item).value()->checksum().value(), State::open(two).value()->checksum().value());
+}
+
+TEST_F(RestoreTest, EachRestoreOfABackupBeginsAnotherTimelineWithItsFirstCommand) {
+  const std::string original = state->timeline().value();
+  const Path first = copy("first.db"), second = copy("second.db");
+  std::vector<std::string> ids{"", original};
+  for (const Path& backup : {first, second}) {
+    restore(backup, {.later_changes = LaterChanges::none, .backup_name = "last night's"});
+    EXPECT_EQ(state->timeline().value(), "");
+    run_ok(commands.publish("dev/shop/default/" + backup.stem().string(), "1", "text"));
+    const std::string id = state->timeline().value();
+    EXPECT_THAT(ids, testing::Not(testing::Contains(id)));
+    ids.push_back(id);
+    run_ok(commands.publish("dev/shop/default/later", "1", "text"));
+    const Timeline stored = read_file_timeline(copy(id)).value();
+    EXPECT_EQ(stored.id, id);
+    EXPECT_THAT(stored.ancestors, ElementsAre(Field(&Timeline::Ancestor::id, original)));
+  }
+}
+
+}  // namespace
+}  // namespace cc::state

@@ -1,0 +1,51 @@
+#include "store/state/sqlite/corruption_listener.h"
+
+#include <system_error>
+
+#include <filesystem>
+#include <mutex>
+#include <utility>
+#include <vector>
+
+namespace cc::state {
+namespace {
+
+struct ListenerRegistry {
+  std::mutex mutex;
+  std::vector<const CorruptionListener*> listeners;  // guarded by mutex
+};
+
+ListenerRegistry& listener_registry() {
+  static ListenerRegistry registry;
+  return registry;
+}
+
+// SQLite reports absolute paths without symbolic links.
+Path resolved_path(const Path& file) {
+  std::error_code error;
+  Path resolved = std::filesystem::weakly_canonical(std::filesystem::absolute(file, error), error);
+  return error ? file : resolved;
+}
+
+}  // namespace
+
+CorruptionListener::CorruptionListener(const Path& file, std::function<void(const std::string&)> callback)
+    : file_(resolved_path(file)), callback_(std::move(callback)) {
+  const std::lock_guard lock(listener_registry().mutex);
+  listener_registry().listeners.push_back(this);
+}
+
+CorruptionListener::~CorruptionListener() {
+  const std::lock_guard lock(listener_registry().mutex);
+  std::erase(listener_registry().listeners, this);
+}
+
+void CorruptionListener::report(const Path& file, const std::string& description) {
+  const Path resolved = resolved_path(file);
+  const std::lock_guard lock(listener_registry().mutex);
+  for (const CorruptionListener* listener : listener_registry().listeners) {
+    if (listener->file_ == resolved) listener->callback_(description);
+  }
+}
+
+}  // namespace cc::state

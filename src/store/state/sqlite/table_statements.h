@@ -1,0 +1,98 @@
+// Statements of SQLite for a table of columns (store/state/tables/record_table.h):
+//
+//   std::optional<Cluster> found = find_row<kClusterTable, "WHERE name = ?">(db, name);
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "store/state/tables/record_table.h"
+#include "store/state/sqlite/database.h"
+
+namespace cc::state {
+
+// A part of a statement, as an argument of a template: Database finds prepared statements by the address of their text.
+template <std::size_t N>
+struct SqlLiteral {
+  constexpr SqlLiteral(const char (&literal)[N]) { std::ranges::copy(literal, text); }
+  char text[N]{};
+};
+
+namespace detail {
+
+struct SqlBuffer {
+  constexpr void append(const auto&... parts) {
+    for (const std::string_view part : {std::string_view(parts)...}) {
+      for (const char c : part)
+        text[size++] = c;
+    }
+    text[size] = '\0';
+  }
+  char text[1024]{};  // a longer statement does not compile
+  std::size_t size = 0;
+};
+
+consteval SqlBuffer build_select(const auto& table, const auto&... suffix) {
+  SqlBuffer sql;
+  table.for_each([&](const auto& col) { sql.append(sql.size == 0 ? "SELECT " : ", ", table.name, ".", col.name); });
+  sql.append(suffix...);
+  return sql;
+}
+
+consteval SqlBuffer build_replace(const auto& table, const auto&... extra) {
+  SqlBuffer names, marks, sql;
+  const auto add = [&](std::string_view name) {
+    names.append(names.size == 0 ? "" : ", ", name);
+    marks.append(marks.size == 0 ? "?" : ", ?");
+  };
+  table.for_each([&](const auto& col) { add(col.name); });
+  (add(extra), ...);
+  sql.append("REPLACE INTO ", table.name, " (", names.text, ") VALUES (", marks.text, ")");
+  return sql;
+}
+
+}  // namespace detail
+
+// "SELECT table.a, table.b" and then `Suffix`, which may begin with more columns.
+template <const auto& Table, SqlLiteral... Suffix>
+[[nodiscard]] Rows select_columns(Database& db, const auto&... values) {
+  static constexpr detail::SqlBuffer kSql = detail::build_select(Table, Suffix.text...);
+  return db.query(kSql.text, values...);
+}
+
+// "SELECT table.a, table.b FROM table " and then `Suffix`.
+template <const auto& Table, SqlLiteral Suffix>
+[[nodiscard]] Rows select_rows(Database& db, const auto&... values) {
+  static constexpr detail::SqlBuffer kSql = detail::build_select(Table, " FROM ", Table.name, " ", Suffix.text);
+  return db.query(kSql.text, values...);
+}
+
+// The first record that select_rows() finds.
+template <const auto& Table, SqlLiteral Suffix>
+auto find_row(Database& db, const auto&... values) {
+  Rows rows = select_rows<Table, Suffix>(db, values...);
+  return rows.next() ? std::optional(Table.read(rows)) : std::nullopt;
+}
+
+// All records that select_rows() finds.
+template <const auto& Table, SqlLiteral Suffix>
+auto load_rows(Database& db, const auto&... values) {
+  Rows rows = select_rows<Table, Suffix>(db, values...);
+  std::vector<decltype(Table.read(rows))> found;
+  while (rows.next())
+    found.push_back(Table.read(rows));
+  return found;
+}
+
+// Inserts the record, or replaces the row with its primary key. `ExtraColumns`: columns that are not in the table, such as a
+// content that lists do not read.
+template <const auto& Table, SqlLiteral... ExtraColumns>
+void put_row(Database& db, const auto& record, const auto&... extra) {
+  static constexpr detail::SqlBuffer kSql = detail::build_replace(Table, ExtraColumns.text...);
+  Table.with_values(record, [&](const auto&... values) { db.execute(kSql.text, values..., extra...); });
+}
+
+}  // namespace cc::state

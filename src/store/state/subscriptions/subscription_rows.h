@@ -1,0 +1,59 @@
+// Converts rows of the tables subscription and delivery.
+#pragma once
+
+#include "model/subscription.h"
+#include "store/state/tables/grant_rows.h"
+#include "store/state/sqlite/table_statements.h"
+
+namespace cc::state {
+
+// Without its owner, or the owner's permission, a subscription sends nothing. Refreshes continue: they have no details,
+// and applications need them.
+#define CC_SUBSCRIPTION_NEEDS_OWNER "form NOT LIKE 'spring-%'"
+#define CC_SUBSCRIPTION_HAS_NO_OWNER "(owner LIKE 'deleted/%' OR owner IN (SELECT u.name FROM user u WHERE u.disabled))"
+#define CC_SUBSCRIPTION_COLUMNS                                                                                  \
+  "name, environment, application, events, form, language, shows_values, address, secret, created_by, created, " \
+  "revision, made, position, until, attempts, failing_since, failure, owner, " CC_SUBSCRIPTION_NEEDS_OWNER       \
+  ", " CC_SUBSCRIPTION_HAS_NO_OWNER
+#define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
+
+inline Subscription read_subscription(Database& database, const Rows& rows) {
+  // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
+  const auto has_lost_permission = [&] {
+    return rows.get_uint(14) == 0 &&
+           is_user_denied(database, rows.get_string(18), Permission::manage_applications, rows.get_view(1), rows.get_view(2));
+  };
+  return {.name = rows.get_string(0),
+          .environment = rows.get_string(1),
+          .application = rows.get_string(2),
+          .events = CommaListCodec::parse(rows.get_view(3)),
+          .receiver_type = parse_receiver_type(rows.get_view(4)).value_or(ReceiverType::webhook),
+          .language = parse_language(rows.get_view(5)).value_or(Language::english),
+          .include_values = rows.get_bool(6),
+          .address = rows.get_string(7),
+          .secret = rows.get_string(8),
+          .created_by = rows.get_string(9),
+          .created_at = rows.get_time(10),
+          .revision = rows.get_uint(11),
+          .create_revision = rows.get_uint(12),
+          .audit_position = rows.get_uint(13),
+          .end_position = rows.get_uint(14),
+          .failure = {.attempts = rows.get_uint(15), .since = rows.get_time(16), .reason = rows.get_string(17)},
+          .paused = rows.get_bool(19) && (rows.get_bool(20) || has_lost_permission())};
+}
+
+inline Delivery read_delivery(const Rows& rows) {
+  return {.first_audit_id = rows.get_uint(0),
+          .last_audit_id = rows.get_uint(1),
+          .change_count = rows.get_uint(2),
+          .action = rows.get_string(3),
+          .target = rows.get_string(4),
+          .state = parse_delivery_state(rows.get_view(5)).value_or(Delivery::State::failed),
+          .time = rows.get_time(6),
+          .attempts = rows.get_uint(7),
+          .status = static_cast<unsigned>(rows.get_uint(8)),
+          .duration = std::chrono::milliseconds(rows.get_uint(9)),
+          .response = rows.get_string(10)};
+}
+
+}  // namespace cc::state

@@ -1,0 +1,113 @@
+#include "store/state/tables/compressed_contents.h"
+
+#include <ranges>
+#include <vector>
+
+#include "base/compression.h"
+#include "model/encrypted_content.h"
+
+namespace cc::state {
+namespace {
+
+// The other records of a release take about as much, so compressing less would only cost time.
+constexpr std::uint64_t kMinCompressBytes = 1000;
+// Above any content. Limits what a damaged frame can allocate.
+constexpr std::size_t kMaxDecompressedBytes = 256u << 20;
+
+struct ContentRow {
+  std::uint64_t id = 0, base = 0, dependents = 0;
+  std::string frame;
+};
+
+std::optional<ContentRow> find_content_row(Database& db, std::uint64_t id) {
+  Rows rows = db.query("SELECT base, dependents, frame FROM compressed_content WHERE id = ?", id);
+  if (!rows.next()) return std::nullopt;
+  return ContentRow{.id = id, .base = rows.get_uint(0), .dependents = rows.get_uint(1), .frame = rows.get_string(2)};
+}
+
+void insert_content_row(Database& db, const ContentRow& row) {
+  db.execute("INSERT INTO compressed_content VALUES (?, ?, ?, ?)", row.id, row.base, row.dependents, Blob{row.frame});
+}
+
+void delete_content_row(Database& db, std::uint64_t id) {
+  db.execute("DELETE FROM compressed_content WHERE id = ?", id);
+}
+
+// Not an UPDATE: only after a deletion does SQLite merge pages that have become nearly empty.
+void replace_content_row(Database& db, const ContentRow& row) {
+  delete_content_row(db, row.id);
+  insert_content_row(db, row);
+}
+
+// Returns the number of contents that depend on `base` afterwards. A damaged row stays as it is: it must not prevent
+// the publish that replaces it.
+std::uint64_t convert_to_delta(Database& db, std::uint64_t id, std::uint64_t base, std::string_view base_content) {
+  const auto row = find_content_row(db, id);
+  if (!row || row->dependents >= kMaxDeltaChainLength) return 0;
+  const auto content = zstd_decompress(row->frame, kMaxDecompressedBytes);
+  if (!content) return 0;
+  std::string delta = zstd_compress(*content, base_content);
+  if (delta.size() > row->frame.size() / 4 * 3) return 0;
+  replace_content_row(db, {.id = id, .base = base, .dependents = row->dependents, .frame = std::move(delta)});
+  return row->dependents + 1;
+}
+
+// The content that is a difference from that of `id`.
+std::optional<ContentRow> find_dependent(Database& db, std::uint64_t id) {
+  Rows rows = db.query(
+      "SELECT older.id FROM release this JOIN release older ON older.config = this.config AND older.version < "
+      "this.version WHERE this.id = ? ORDER BY older.version DESC, older.id DESC LIMIT 1",
+      id);
+  auto row = rows.next() ? find_content_row(db, rows.get_uint(0)) : std::nullopt;
+  return row && row->base == id ? row : std::nullopt;
+}
+
+}  // namespace
+
+bool is_compressible(std::uint64_t size, bool secret) {
+  return size >= kMinCompressBytes && !secret;
+}
+
+bool should_compress(std::string_view content, bool secret) {
+  return is_compressible(content.size(), secret) && !content.contains(kEncryptedValuePrefix);
+}
+
+void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,
+                            std::optional<std::uint64_t> previous_id) {
+  const std::uint64_t dependents = previous_id ? convert_to_delta(db, *previous_id, id, content) : 0;
+  insert_content_row(db, {.id = id, .dependents = dependents, .frame = zstd_compress(content)});
+}
+
+void delete_compressed_content(Database& db, std::uint64_t id) {
+  // Retention deletes the oldest first, on which nothing depends. But a command may name any release.
+  if (const auto dependent = find_dependent(db, id)) {
+    CompressedContentReader contents(db);
+    if (const std::string* const content = contents.read(dependent->id)) {
+      replace_content_row(db,
+                          {.id = dependent->id, .dependents = dependent->dependents, .frame = zstd_compress(*content)});
+    }
+  }
+  delete_content_row(db, id);
+}
+
+const std::string* CompressedContentReader::read(std::uint64_t id) {
+  std::vector<std::string> frames;
+  std::uint64_t next = id;
+  while (next != 0 && !(last_ && next == last_id_)) {
+    auto row = find_content_row(db_, next);
+    if (!row || frames.size() > kMaxDeltaChainLength) return nullptr;
+    frames.push_back(std::move(row->frame));
+    next = row->base;
+  }
+  if (next == 0) last_.emplace();
+  last_id_ = id;
+  last_frame_.clear();
+  for (const std::string& frame : frames | std::views::reverse) {
+    last_ = zstd_decompress(frame, kMaxDecompressedBytes, *last_);
+    if (!last_) return nullptr;
+  }
+  if (next == 0 && frames.size() == 1) last_frame_ = std::move(frames.front());
+  return &*last_;
+}
+
+}  // namespace cc::state

@@ -1,0 +1,32 @@
+// The columns of releases and audit records: the same in the state (sql/state) and in the archive (sql/archive).
+#pragma once
+
+#include "model/types.h"
+#include "store/state/tables/record_table.h"
+
+namespace cc::state {
+
+// In the order of the state's table. Without the key, which the state has in the table `config`.
+inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
+    "release", column("version", &ReleaseInfo::number), column("revision", &ReleaseInfo::revision),
+    column("deleted", &ReleaseInfo::deleted), column("format", &ReleaseInfo::format),
+    column("secret", &ReleaseInfo::secret), column("md5", &ReleaseInfo::md5), column("sha256", &ReleaseInfo::sha256),
+    column("author", &ReleaseInfo::author), column("comment", &ReleaseInfo::comment),
+    column("time", &ReleaseInfo::time), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
+    column("size", &ReleaseInfo::size), column("draft_author", &ReleaseInfo::draft_author),
+    column("warnings", &ReleaseInfo::warnings), column("change_request", &ReleaseInfo::change_request),
+    column("emergency", &ReleaseInfo::emergency_reason), column("source", &ReleaseInfo::source),
+    column("declared_type", &ReleaseInfo::declared_type),
+    column("encrypted_data_key", &ReleaseInfo::encrypted_data_key));
+
+// The state has two tables, each with a part of these columns: store/state/tables/audit_columns.h.
+inline constexpr auto kAuditTable =
+    make_table<AuditRecord, 1>("audit", column("id", &AuditRecord::id), column("time", &AuditRecord::time),
+                             column("actor", &AuditRecord::actor), column("address", &AuditRecord::client_ip),
+                             column("request_id", &AuditRecord::request_id), column("action", &AuditRecord::action),
+                             column("target", &AuditRecord::target), column("outcome", &AuditRecord::outcome),
+                             column("message", &AuditRecord::message), column("before", &AuditRecord::before),
+                             column("after", &AuditRecord::after), column("revision", &AuditRecord::revision),
+                             column("count", &AuditRecord::count), column("node", &AuditRecord::node));
+
+}  // namespace cc::state

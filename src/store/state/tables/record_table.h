@@ -1,0 +1,125 @@
+// Records as rows. A constant table names the column of each member of a struct:
+//
+//   constexpr auto kClusterTable = make_table<Cluster>("cluster", column("name", &Cluster::name), …);
+//
+// The statements follow from it, for SQLite (store/state/sqlite/table_statements.h) and for PostgreSQL
+// (server/archive/columns.h). A table that lacks a member of its struct does not compile. `rows` is always a Rows,
+// which this header does not include, so that the archive does not depend on SQLite.
+#pragma once
+
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <vector>
+
+#include <boost/pfr/tuple_size.hpp>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "base/text/text.h"
+#include "model/types.h"
+
+namespace cc::state {
+
+// A codec says how a member is stored: read() sets it from a column, write() returns a value for Database::run().
+// This one is for texts, numbers, flags, times and formats. An absent value is NULL.
+struct PlainCodec {
+  static void read(const auto& rows, int index, std::string& value) { value = rows.get_view(index); }
+  static void read(const auto& rows, int index, Timestamp& value) { value = rows.get_time(index); }
+  static void read(const auto& rows, int index, Format& value) {
+    value = parse_format(rows.get_view(index)).value_or(Format::text);
+  }
+  template <std::integral Number>
+  static void read(const auto& rows, int index, Number& value) {
+    value = static_cast<Number>(rows.get_int(index));
+  }
+  template <class T>
+  static void read(const auto& rows, int index, std::optional<T>& value) {
+    value.reset();
+    if (!rows.is_null(index)) read(rows, index, value.emplace());
+  }
+
+  static const std::string& write(const std::string& value) {
+    return value;  // NOLINT(bugprone-return-const-ref-from-parameter): always a member of a record
+  }
+  static std::int64_t write(Timestamp value) { return value.time_since_epoch().count(); }
+  static std::string write(Format value) { return std::string(to_string(value)); }
+  static std::int64_t write(std::integral auto value) { return static_cast<std::int64_t>(value); }
+  template <class T>
+  static std::optional<std::int64_t> write(const std::optional<T>& value) {
+    return value ? std::optional(write(*value)) : std::nullopt;
+  }
+};
+
+// For a list of texts that are not empty, and do not contain the separator.
+template <char Separator>
+struct ListCodec {
+  static std::vector<std::string> parse(std::string_view text) {
+    if (text.empty()) return {};
+    const auto parts = split(text, Separator);
+    return {parts.begin(), parts.end()};
+  }
+  static void read(const auto& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_view(index)); }
+  static std::string write(const std::vector<std::string>& value) {
+    return fmt::to_string(fmt::join(value, std::string(1, Separator)));
+  }
+};
+using CommaListCodec = ListCodec<','>;
+using LineListCodec = ListCodec<'\n'>;
+
+template <class Member, class Codec>
+struct TableColumn : Codec {
+  std::string_view name;
+  Member member;
+};
+template <class Codec = PlainCodec, class Member>
+constexpr TableColumn<Member, Codec> column(std::string_view name, Member member) {
+  return {{}, name, member};
+}
+
+template <class Struct, class... Columns>
+struct RecordTable {
+  using Record = Struct;
+  static constexpr int kColumnCount = sizeof...(Columns);
+
+  // Calls `visitor` with each column, in order.
+  constexpr void for_each(auto visitor) const {
+    std::apply([&](const auto&... col) { (visitor(col), ...); }, columns);
+  }
+  // Calls `callback` once, with the values of all columns. They are valid only during the call.
+  void with_values(const Record& record, auto callback) const {
+    std::apply([&](const auto&... col) { callback(col.write(record.*col.member)...); }, columns);
+  }
+  // Reads the first kColumnCount columns of the current row.
+  void read(const auto& rows, Record& record) const {
+    int index = 0;
+    for_each([&](const auto& col) { col.read(rows, index++, record.*col.member); });
+  }
+  Record read(const auto& rows) const {
+    Record record;
+    read(rows, record);
+    return record;
+  }
+
+  std::string_view name;
+  std::tuple<Columns...> columns;
+};
+// `OmittedMembers`: the number of members that are not in this table.
+template <class Record, std::size_t OmittedMembers = 0, class... Columns>
+constexpr RecordTable<Record, Columns...> make_table(std::string_view name, Columns... columns) {
+  static_assert(boost::pfr::tuple_size_v<Record> == sizeof...(Columns) + OmittedMembers,
+                "each member of the record needs a column, here and in sql/");
+  return {name, {columns...}};
+}
+
+// For a copy that has only some members of the record.
+template <class Record, class... Columns>
+constexpr RecordTable<Record, Columns...> make_partial_table(std::string_view name, Columns... columns) {
+  return {name, {columns...}};
+}
+
+}  // namespace cc::state

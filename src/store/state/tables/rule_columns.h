@@ -1,0 +1,42 @@
+// How the rules of environments and teams are stored.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/gray.h"
+#include "model/team.h"
+#include "store/state/commands/freeze_codec.h"
+#include "store/state/sqlite/table_statements.h"
+
+namespace cc::state {
+
+struct FreezesCodec {
+  struct Bytes {
+    operator Blob() const { return {bytes}; }
+    std::string bytes;
+  };
+  static void read(const Rows& rows, int index, std::vector<Freeze>& value) { value = decode_freezes(rows.get_view(index)); }
+  static Bytes write(const std::vector<Freeze>& value) { return {encode_freezes(value)}; }
+};
+
+struct RequiredStepsCodec {
+  static std::optional<RequiredSteps> parse(std::string_view text) {
+    const auto steps = parse_gray_steps(text);
+    if (text.empty() || !steps) return std::nullopt;
+    return RequiredSteps::from_gray_steps(*steps);
+  }
+  static void read(const Rows& rows, int index, std::optional<RequiredSteps>& value) { value = parse(rows.get_view(index)); }
+  static std::string write(const std::optional<RequiredSteps>& value) {
+    return value ? serialize(value->to_gray_steps()) : "";
+  }
+};
+
+// Without the column `team`.
+inline constexpr auto kTeamRulesTable = make_table<TeamRules>(
+    "team_rule", column("environment", &TeamRules::environment), column("approvals", &TeamRules::approvals),
+    column<FreezesCodec>("freezes", &TeamRules::freezes), column<RequiredStepsCodec>("steps", &TeamRules::steps));
+
+}  // namespace cc::state
