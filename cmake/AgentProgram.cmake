@@ -8,7 +8,7 @@ set(names_model encrypted_content noun quote types)
 set(names_documents edit/key_editor_env formats/format formats/format_check formats/format_env formats/format_yaml
   formats/yaml_cpp_workarounds keys/document_tree keys/env_keys keys/flat_keys keys/json_tree keys/nested_keys
   keys/properties_parser keys/properties_text keys/scalars keys/toml_tree keys/yaml_tree merge/merged_document
-  merge/source_selection settings/yaml_fields)
+  merge/source_selection settings/yaml_field_reader)
 set(names_contract cluster/instances codec common configs/configs configs/publish_response configs/watch operation
   record)
 set(names_api_client call delta_read failover token_source watch)

@@ -83,7 +83,7 @@ inline Task<Result<>> use_asio(asio::io_context& io, asio::thread_pool& pool, Re
   asio::steady_timer timer(io, std::chrono::seconds(1));
   boost::system::error_code error;
   co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, error));
-  co_await run_on(of_pool, [] {});
+  co_await run_on_executor(of_pool, [] {});
   co_return result;
 }
 

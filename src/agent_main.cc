@@ -1,4 +1,4 @@
-// config-center-agent: the commands `agent` and `run` as a small program of their own, for images without libraries.
+// config-center-agent: the commands `agent` and `run_cli` as a small program of their own, for images without libraries.
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "net/http/transport/static_build.h"
@@ -11,7 +11,7 @@ constexpr cc::cli::CommandGroup kGroups[] = {{"Commands", kCommands}};
 
 int main(int argc, char** argv) {
   cc::http::prepare_static_binary();
-  return cc::cli::run(
+  return cc::cli::run_cli(
       argc, argv,
       {.description = "Files and environment variables from configs of a config-center server.",
        .quick_start = "Start here:\n  config-center-agent run --from dev/shop/default/application.yaml -- env\n"

@@ -31,5 +31,5 @@ void prepare_portable_program(const cc::Path& directory) {
 
 int main(int argc, char** argv) {
   if (const auto directory = cc::portable_runtime_dir()) prepare_portable_program(*directory);
-  return cc::cli::run(argc, argv);
+  return cc::cli::run_cli(argc, argv);
 }

@@ -36,16 +36,16 @@ class RetryBackoff {
   milliseconds delay_ = kInitialRetryDelay;
 };
 
-// All that the agent writes. The settings and the reporter must outlive this. `once`: nothing is retried, and nothing
+// All that the agent writes. The settings and the reporter must outlive this. `run_once`: nothing is retried, and nothing
 // is watched after it was applied.
 class OutputManager {
  public:
-  OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool once)
+  OutputManager(const AgentSettings& settings, Path marker_dir, StatusReporter& reporter, bool run_once)
       : settings_(settings),
         reporter_(reporter),
-        once_(once),
+        once_(run_once),
         files_(settings, std::move(marker_dir)),
-        objects_(settings, once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
+        objects_(settings, run_once ? milliseconds(0) : ObjectReconciler::kProbationPeriod),
         ready_(settings.ready_file.empty() || ready_file_exists(settings.ready_file)) {}
 
   // Makes all work due.
@@ -101,7 +101,7 @@ class OutputManager {
 
  private:
   void update_files() {
-    files_ok_ = files_.update(configs_);
+    files_ok_ = files_.sync_files(configs_);
     // A program that waits for the ready file cannot be notified, and reads the files at its start.
     if (!ready_) files_.cancel_pending_commands();
     report_files();  // a refusal does not wait for the commands of other files
@@ -149,11 +149,11 @@ bool ready_file_exists(const Path& ready_file) {
   return std::filesystem::exists(ready_file, error);
 }
 
-Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool once, int stop_fd) {
+Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const DiskCache& cache, bool run_once, int stop_fd) {
   if (!settings.objects.empty()) TRYV(KubernetesClient::in_cluster());
   const std::vector<std::string> selectors = settings.all_selectors();
   auto initial = load_initial_configs(servers, selectors, cache, settings.start_timeout, stop_fd);
-  while (!initial && !once && is_retryable(initial.error()) && !is_readable(stop_fd)) {
+  while (!initial && !run_once && is_retryable(initial.error()) && !is_readable(stop_fd)) {
     log.error("no server responds; files are not updated", {{"reason", initial.error()}});
     wait_readable({stop_fd}, servers.retry_after());
     initial = load_initial_configs(servers, selectors, cache, kMaxRetryDelay, stop_fd);
@@ -164,9 +164,9 @@ Result<bool> run_agent(const AgentSettings& settings, ServerPool& servers, const
   }
   if (!initial->from_disk) save_or_warn(cache, initial->configs);
   StatusReporter reporter(servers.options());
-  OutputManager outputs(settings, cache.directory(), reporter, once);
+  OutputManager outputs(settings, cache.directory(), reporter, run_once);
   outputs.set_configs(initial->configs);
-  if (once) {
+  if (run_once) {
     TRYV(outputs.run_due_tasks());
     while (outputs.is_rolling_out()) {
       wait_readable({stop_fd}, outputs.time_until_due());

@@ -53,15 +53,15 @@ FilePermissions effective_permissions(const Path& target, FilePermissions permis
     return permissions;
   }
   return {.mode = permissions.mode.value_or(existing.st_mode & kModeBits),
-          .user = permissions.user.value_or(existing.st_uid),
-          .group = permissions.group.value_or(existing.st_gid)};
+          .uid = permissions.uid.value_or(existing.st_uid),
+          .gid = permissions.gid.value_or(existing.st_gid)};
 }
 
 Result<> apply_permissions(int fd, const FilePermissions& permissions, const Path& path) {
   struct stat created{};
   if (::fstat(fd, &created) != 0) return file_error(errors::AgentFileRead{}, path, errno);
-  const uid_t user = permissions.user.value_or(created.st_uid);
-  const gid_t group = permissions.group.value_or(created.st_gid);
+  const uid_t user = permissions.uid.value_or(created.st_uid);
+  const gid_t group = permissions.gid.value_or(created.st_gid);
   if ((created.st_uid != user || created.st_gid != group) && ::fchown(fd, user, group) != 0) {
     return file_error(errors::AgentFileOwner{.user = user, .group = group}, path, errno);
   }
@@ -71,7 +71,7 @@ Result<> apply_permissions(int fd, const FilePermissions& permissions, const Pat
 
 }  // namespace
 
-Result<unsigned> parse_mode(std::string_view text) {
+Result<unsigned> parse_file_mode(std::string_view text) {
   unsigned mode = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), mode, 8);
   if (error != std::errc() || end != text.data() + text.size() || mode > kModeBits)
@@ -79,39 +79,39 @@ Result<unsigned> parse_mode(std::string_view text) {
   return mode;
 }
 
-Result<> parse_owner(std::string_view text, FilePermissions& permissions) {
+Result<> parse_file_owner(std::string_view text, FilePermissions& permissions) {
   const std::size_t colon = text.find(':');
   const std::string user(text.substr(0, colon));
   const std::string group(colon == std::string_view::npos ? "" : text.substr(colon + 1));
   if (const auto number = parse_uint(user, "user")) {
-    permissions.user = static_cast<uid_t>(*number);
+    permissions.uid = static_cast<uid_t>(*number);
   } else if (!user.empty()) {
     const passwd* const entry = ::getpwnam(user.c_str());
     if (entry == nullptr) return fail(errors::SystemUserNotFound{.name = user});
-    permissions.user = entry->pw_uid;
+    permissions.uid = entry->pw_uid;
   }
   if (const auto number = parse_uint(group, "group")) {
-    permissions.group = static_cast<gid_t>(*number);
+    permissions.gid = static_cast<gid_t>(*number);
   } else if (!group.empty()) {
     const struct group* const entry = ::getgrnam(group.c_str());
     if (entry == nullptr) return fail(errors::SystemGroupNotFound{.name = group});
-    permissions.group = entry->gr_gid;
+    permissions.gid = entry->gr_gid;
   }
   return {};
 }
 
 Result<AtomicFile> AtomicFile::write(const Path& path, std::string_view content, const FilePermissions& permissions) {
   const Path target = resolve_symlinks(path);
-  Path temp = target.parent_path() / (".new-" + target.filename().string());
-  if (target.extension() != path.extension()) temp += path.extension();
-  ::unlink(temp.c_str());  // from a process that was killed
-  const int fd = ::open(temp.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-  if (fd < 0) return file_error(errors::AgentFileCreate{}, temp, errno);
-  AtomicFile file(target, temp);
-  Result<> written = write_all(fd, content, temp);
-  if (written) written = apply_permissions(fd, effective_permissions(target, permissions), temp);
-  if (written && ::fsync(fd) != 0) written = file_error(errors::AgentFileSync{}, temp, errno);
-  if (::close(fd) != 0 && written) written = file_error(errors::AgentFileWrite{}, temp, errno);
+  Path temp_path = target.parent_path() / (".new-" + target.filename().string());
+  if (target.extension() != path.extension()) temp_path += path.extension();
+  ::unlink(temp_path.c_str());  // from a process that was killed
+  const int fd = ::open(temp_path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+  if (fd < 0) return file_error(errors::AgentFileCreate{}, temp_path, errno);
+  AtomicFile file(target, temp_path);
+  Result<> written = write_all(fd, content, temp_path);
+  if (written) written = apply_permissions(fd, effective_permissions(target, permissions), temp_path);
+  if (written && ::fsync(fd) != 0) written = file_error(errors::AgentFileSync{}, temp_path, errno);
+  if (::close(fd) != 0 && written) written = file_error(errors::AgentFileWrite{}, temp_path, errno);
   if (!written) return fail(std::move(written).error());
   return file;
 }
@@ -121,41 +121,41 @@ AtomicFile::~AtomicFile() {
 }
 
 Result<> AtomicFile::commit() {
-  if (::rename(temp_path_.c_str(), target_.c_str()) != 0) {
+  if (::rename(temp_path_.c_str(), target_path_.c_str()) != 0) {
     const int error = errno;
-    auto failure = file_error(errors::AgentFileReplace{}, target_, error);
+    auto failure = file_error(errors::AgentFileReplace{}, target_path_, error);
     if (error == EBUSY) return fail(std::move(failure).error().with_advice(errors::AgentFileIsMountPoint{}));
     return failure;
   }
   temp_path_.clear();
-  return sync_directory(target_.parent_path());
+  return sync_directory(target_path_.parent_path());
 }
 
 Result<FileBackup> FileBackup::read(const Path& path) {
   FileBackup backup;
-  backup.target_ = resolve_symlinks(path);
+  backup.target_path_ = resolve_symlinks(path);
   std::error_code error;
-  if (!std::filesystem::exists(backup.target_, error)) return backup;
-  TRY(backup.content_, read_file(backup.target_));
-  backup.permissions_ = effective_permissions(backup.target_, {});
+  if (!std::filesystem::exists(backup.target_path_, error)) return backup;
+  TRY(backup.content_, read_file(backup.target_path_));
+  backup.permissions_ = effective_permissions(backup.target_path_, {});
   return backup;
 }
 
 Result<> FileBackup::restore() const {
   if (!content_) {
-    if (::unlink(target_.c_str()) != 0 && errno != ENOENT) return file_error(errors::AgentFileDelete{}, target_, errno);
+    if (::unlink(target_path_.c_str()) != 0 && errno != ENOENT) return file_error(errors::AgentFileDelete{}, target_path_, errno);
     return {};
   }
-  if (is_up_to_date(target_, *content_, permissions_)) return {};
-  TRY(AtomicFile old, AtomicFile::write(target_, *content_, permissions_));
+  if (is_file_up_to_date(target_path_, *content_, permissions_)) return {};
+  TRY(AtomicFile old, AtomicFile::write(target_path_, *content_, permissions_));
   return old.commit();
 }
 
-bool is_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions) {
+bool is_file_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions) {
   struct stat existing{};
   if (::stat(path.c_str(), &existing) != 0 || !S_ISREG(existing.st_mode)) return false;
   if (permissions.mode && *permissions.mode != (existing.st_mode & kModeBits)) return false;
-  if ((permissions.user && *permissions.user != existing.st_uid) || (permissions.group && *permissions.group != existing.st_gid)) return false;
+  if ((permissions.uid && *permissions.uid != existing.st_uid) || (permissions.gid && *permissions.gid != existing.st_gid)) return false;
   if (static_cast<std::size_t>(existing.st_size) != content.size()) return false;
   const auto current = read_file(path);
   return current && *current == content;

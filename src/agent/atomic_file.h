@@ -17,15 +17,15 @@ namespace cc::agent {
 // system gives it: in a set-group-ID folder, the group of the folder.
 struct FilePermissions {
   std::optional<unsigned> mode;
-  std::optional<uid_t> user;
-  std::optional<gid_t> group;
+  std::optional<uid_t> uid;
+  std::optional<gid_t> gid;
   unsigned default_mode = 0644;
 };
 
 // Parses an octal mode: "0640".
-Result<unsigned> parse_mode(std::string_view text);
+Result<unsigned> parse_file_mode(std::string_view text);
 // Parses "www-data", "root:www-data" or ":www-data", also with numeric IDs.
-Result<> parse_owner(std::string_view text, FilePermissions& permissions);
+Result<> parse_file_owner(std::string_view text, FilePermissions& permissions);
 
 // The next content of `path`, written and synced in the same folder as ".new-NAME". It has the extension of `path`,
 // because checks choose the format by it. Follows symbolic links. Movable.
@@ -34,9 +34,9 @@ class AtomicFile {
   static Result<AtomicFile> write(const Path& path, std::string_view content, const FilePermissions& permissions);
   ~AtomicFile();  // deletes the new file unless commit() was called
   AtomicFile(AtomicFile&& other) noexcept
-      : target_(std::move(other.target_)), temp_path_(std::exchange(other.temp_path_, Path())) {}
+      : target_path_(std::move(other.target_path_)), temp_path_(std::exchange(other.temp_path_, Path())) {}
   AtomicFile& operator=(AtomicFile&& other) noexcept {
-    target_.swap(other.target_);
+    target_path_.swap(other.target_path_);
     temp_path_.swap(other.temp_path_);
     return *this;
   }
@@ -45,8 +45,8 @@ class AtomicFile {
   Result<> commit();  // call it only once
 
  private:
-  AtomicFile(Path target, Path temp) : target_(std::move(target)), temp_path_(std::move(temp)) {}
-  Path target_, temp_path_;
+  AtomicFile(Path target, Path temp_path) : target_path_(std::move(target)), temp_path_(std::move(temp_path)) {}
+  Path target_path_, temp_path_;
 };
 
 // The content, mode and owner of a file, or the fact that it does not exist; in memory.
@@ -56,12 +56,12 @@ class FileBackup {
   Result<> restore() const;  // atomically
 
  private:
-  Path target_;
+  Path target_path_;
   std::optional<std::string> content_;
   FilePermissions permissions_;
 };
 
 // Whether `path` already has this content, mode and owner.
-bool is_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions);
+bool is_file_up_to_date(const Path& path, std::string_view content, const FilePermissions& permissions);
 
 }  // namespace cc::agent

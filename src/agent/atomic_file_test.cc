@@ -75,7 +75,7 @@ TEST_F(AtomicFileTest, RestoresABackup) {
   const auto old_backup = FileBackup::read(path_);
   ASSERT_TRUE(AtomicFile::write(path_, "new", {.mode = 0600})->commit());
   ASSERT_TRUE(old_backup->restore());
-  EXPECT_TRUE(is_up_to_date(path_, "old", {.mode = 0640}));
+  EXPECT_TRUE(is_file_up_to_date(path_, "old", {.mode = 0640}));
   ASSERT_TRUE(missing_backup->restore());
   EXPECT_EQ(files(), 0u);
 }
@@ -88,21 +88,21 @@ TEST_F(AtomicFileTest, ReportsErrorsOfTheSystem) {
 
 TEST_F(AtomicFileTest, DetectsFilesThatAreUpToDate) {
   ASSERT_TRUE(write_file(path_, "text", 0640));
-  EXPECT_TRUE(is_up_to_date(path_, "text", {}));
-  EXPECT_TRUE(is_up_to_date(path_, "text", {.mode = 0640}));
-  EXPECT_FALSE(is_up_to_date(path_, "text", {.mode = 0600}));
-  EXPECT_FALSE(is_up_to_date(path_, "next", {}));
-  EXPECT_FALSE(is_up_to_date(directory_.path() / "none", "", {}));
+  EXPECT_TRUE(is_file_up_to_date(path_, "text", {}));
+  EXPECT_TRUE(is_file_up_to_date(path_, "text", {.mode = 0640}));
+  EXPECT_FALSE(is_file_up_to_date(path_, "text", {.mode = 0600}));
+  EXPECT_FALSE(is_file_up_to_date(path_, "next", {}));
+  EXPECT_FALSE(is_file_up_to_date(directory_.path() / "none", "", {}));
 }
 
 TEST(Owner, CanBeAUserAGroupOrBoth) {
   FilePermissions access;
-  ASSERT_TRUE(parse_owner("root", access));
-  EXPECT_EQ(access.user, 0u);
-  EXPECT_FALSE(access.group);
-  ASSERT_TRUE(parse_owner(":7", access));
-  EXPECT_EQ(access.group, 7u);
-  EXPECT_FALSE(parse_owner("no-such-user", access));
+  ASSERT_TRUE(parse_file_owner("root", access));
+  EXPECT_EQ(access.uid, 0u);
+  EXPECT_FALSE(access.gid);
+  ASSERT_TRUE(parse_file_owner(":7", access));
+  EXPECT_EQ(access.gid, 7u);
+  EXPECT_FALSE(parse_file_owner("no-such-user", access));
 }
 
 }  // namespace

@@ -32,13 +32,13 @@ std::uint64_t numeric_header(const http::ClientResponse& response, std::string_v
 
 api_client::DeltaBase delta_base(const ConfigSet& known, const std::string& address) {
   const auto it = known.by_address.find(address);
-  if (it == known.by_address.end() || it->second.secret) return {};
+  if (it == known.by_address.end() || it->second.is_secret) return {};
   return {.release_number = it->second.release_number, .content = it->second.content};
 }
 
 // Reads a config at `revision` or later.
-Result<Config> read_config(ServerPool& servers, const std::string& address, Revision revision, const ConfigSet& known) {
-  const auto request = api_client::with_consistency(api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_address(address))}),
+Result<FetchedConfig> read_config(ServerPool& servers, const std::string& address, Revision revision, const ConfigSet& known) {
+  const auto request = api_client::with_consistency(api_client::make_request(contract::kReadConfig, {ConfigAddress::from_parts(split_config_address(address))}),
                                        {.consistency = {}, .min_revision = std::to_string(revision)});
   TRY(http::ClientResponse response, api_client::read_with_delta(make_sender(servers), request, delta_base(known, address)));
   if (!response.header("X-Config-Masked").empty()) {
@@ -46,11 +46,11 @@ Result<Config> read_config(ServerPool& servers, const std::string& address, Revi
   }
   // The program would take it for the password.
   if (!find_encrypted_value(response.body).empty()) return fail(errors::AgentValueDenied{.key = address});
-  return Config{.address = address,
+  return FetchedConfig{.address = address,
                 .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
                 .revision = numeric_header(response, "X-Config-Revision"),
                 .release_number = numeric_header(response, "X-Config-Version"),
-                .secret = response.header("X-Config-Secret") == "true",
+                .is_secret = response.header("X-Config-Secret") == "true",
                 .content = std::move(response.body)};
 }
 
@@ -67,7 +67,7 @@ Result<ConfigSet> apply_changes(ServerPool& servers, std::span<const std::string
     // A content can be newer than its change. A node that lacks it would report an older one in the next round.
     Revision latest = batch.position.revision;
     for (const contract::WatchEvent& change : batch.changes) {
-      auto config = change.deleted ? Result<Config>(fail(Code::not_found, ""))
+      auto config = change.deleted ? Result<FetchedConfig>(fail(Code::not_found, ""))
                                    : read_config(servers, change.address, change.revision, known);
       if (config) {
         latest = std::max(latest, config->revision);
@@ -104,8 +104,8 @@ Result<> validate_selector(std::string_view selector) {
   return {};
 }
 
-std::vector<const Config*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors) {
-  std::vector<const Config*> found;
+std::vector<const FetchedConfig*> select_configs(const ConfigSet& configs, std::span<const std::string> selectors) {
+  std::vector<const FetchedConfig*> found;
   for (const std::string& selector : selectors) {
     for (auto it = configs.by_address.lower_bound(selector); it != configs.by_address.end(); ++it) {
       if (is_prefix_selector(selector) ? !it->first.starts_with(selector) : it->first != selector) break;
@@ -116,7 +116,7 @@ std::vector<const Config*> select_configs(const ConfigSet& configs, std::span<co
   return found;
 }
 
-Result<ConfigSet> read_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
+Result<ConfigSet> fetch_configs(ServerPool& servers, std::span<const std::string> selectors, const ConfigSet& known) {
   TRY(api_client::ChangeBatch snapshot, api_client::read_snapshot(make_sender(servers), watch_items(selectors), known.position));
   return apply_changes(servers, selectors, std::move(snapshot), known);
 }

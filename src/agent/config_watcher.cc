@@ -48,7 +48,7 @@ Result<InitialConfigs> load_initial_configs(ServerPool& servers, const std::vect
   std::minstd_rand random{std::random_device()()};
   const ConfigSet known = cache.load().value_or(ConfigSet{});
   for (auto delay = kInitialConnectDelay;; delay = std::min(delay * 2, kMaxConnectDelay)) {
-    auto configs = read_configs(servers, selectors, known);
+    auto configs = fetch_configs(servers, selectors, known);
     if (configs) return InitialConfigs{.configs = *std::move(configs)};
     if (!is_retryable(configs.error())) return fail(std::move(configs).error());
     if (steady_now() + servers.retry_after() < deadline) {
@@ -119,7 +119,7 @@ void ConfigWatcher::run(const std::stop_token& stop, ConfigSet configs, bool fro
       backoff.wait(stop);
     }
     const bool full_resync = from_disk || steady_now() >= resynced_at + kFullResyncInterval;
-    auto next = full_resync ? read_configs(servers_, selectors_, configs) : wait_for_change(servers_, selectors_, configs);
+    auto next = full_resync ? fetch_configs(servers_, selectors_, configs) : wait_for_change(servers_, selectors_, configs);
     if (stop.stop_requested()) return;
     if (!next) {
       const std::string reason = first_line(next.error());

@@ -31,11 +31,11 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   TRY(const MergedConfigs merged, merge_configs(configs, selectors, options.profiles));
   for (const std::string& warning : merged.warnings)
     options.on_warning(warning);
-  TRY(const FlatKeys keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+  TRY(const FlatKeyValues keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
   if (settings.render_mode == RenderMode::from_template) {
     TRY(const std::string text, read_file(settings.template_file));
     std::map<std::string, std::string_view> contents;
-    for (const Config* config : select_configs(configs, settings.selectors))
+    for (const FetchedConfig* config : select_configs(configs, settings.selectors))
       contents.emplace(config->address, config->content);
     auto rendered = render_template(text, keys, contents);
     if (!rendered) return fail(std::move(rendered).error().with_context(settings.template_file.string()));
@@ -44,7 +44,7 @@ Result<std::string> render_content(const ContentSettings& settings, const Config
   if (settings.render_mode == RenderMode::json) return render_merged_document(merged.documents, Format::json, merged.keys, keys);
   if (settings.render_mode == RenderMode::yaml) return render_merged_document(merged.documents, Format::yaml, merged.keys, keys);
   if (settings.render_mode == RenderMode::properties) return format_properties(keys);
-  const EnvVariables variables =
+  const RenderedVariables variables =
       to_env_file_variables(keys, {.style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys});
   for (const std::string& warning : variables.warnings)
     options.on_warning(warning);

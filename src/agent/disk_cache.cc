@@ -67,11 +67,11 @@ Result<CacheEntry> read_cache_entry(const Path& file) {
     entry.configs.position = {.timeline = std::string(root.at("timeline").as_string()),
                              .revision = root.at("revision").to_number<Revision>()};
     for (const boost::json::value& item : root.at("configs").as_array()) {
-      Config config{.address = std::string(item.at("key").as_string()),
+      FetchedConfig config{.address = std::string(item.at("key").as_string()),
                     .format = parse_format(std::string_view(item.at("format").as_string())).value_or(Format::text),
                     .revision = item.at("revision").to_number<Revision>(),
                     .release_number = item.at("version").to_number<ReleaseNumber>(),
-                    .secret = item.at("secret").as_bool(),
+                    .is_secret = item.at("secret").as_bool(),
                     .content = std::string(item.at("content").as_string())};
       entry.configs.by_address.emplace(config.address, std::move(config));
     }
@@ -100,25 +100,25 @@ std::vector<Path> list_cache_files(const Path& directory, std::string_view prefi
 
 DiskCache::DiskCache(Path directory, std::span<const std::string> servers, std::string_view credential,
                    std::span<const std::string> selectors)
-    : directory_(std::move(directory)), servers_(servers.begin(), servers.end()), identity_hash_(hash_identity(credential)) {
-  std::ranges::sort(servers_);
+    : directory_(std::move(directory)), server_urls_(servers.begin(), servers.end()), identity_hash_(hash_identity(credential)) {
+  std::ranges::sort(server_urls_);
   const std::set<std::string> sorted_selectors(selectors.begin(), selectors.end());
   std::string identity = fmt::format("{}", fmt::join(sorted_selectors, "\n"));
-  for (const auto& [header, value] : http::instance_headers())
+  for (const auto& [header, value] : http::instance_headers_from_env())
     identity += fmt::format("\n\n{}: {}", header, value);
-  prefix_ = sha256_hex(identity).substr(0, 32);
+  file_prefix_ = sha256_hex(identity).substr(0, 32);
 }
 
 DiskCache DiskCache::last_good_cache() const {
   DiskCache other = *this;
-  other.prefix_ = "good-" + prefix_;
+  other.file_prefix_ = "good-" + file_prefix_;
   return other;
 }
 
 // Each list of servers has its own file, so that the programs of two clusters do not overwrite each other's copy.
 Path DiskCache::file_path() const {
-  const std::string servers = sha256_hex(fmt::format("{}", fmt::join(servers_, "\n")));
-  return directory_ / fmt::format("{}-{}.json", prefix_, servers.substr(0, 16));
+  const std::string servers = sha256_hex(fmt::format("{}", fmt::join(server_urls_, "\n")));
+  return directory_ / fmt::format("{}-{}.json", file_prefix_, servers.substr(0, 16));
 }
 
 Result<> DiskCache::save(const ConfigSet& configs) const {
@@ -129,10 +129,10 @@ Result<> DiskCache::save(const ConfigSet& configs) const {
                      {"format", to_string(config.format)},
                      {"revision", config.revision},
                      {"version", config.release_number},
-                     {"secret", config.secret},
+                     {"secret", config.is_secret},
                      {"content", config.content}});
   }
-  const boost::json::object entry{{"servers", boost::json::array(servers_.begin(), servers_.end())},
+  const boost::json::object entry{{"servers", boost::json::array(server_urls_.begin(), server_urls_.end())},
                                  {"reader_sha256", identity_hash_},
                                  {"timeline", configs.position.timeline},
                                  {"revision", configs.position.revision},
@@ -145,11 +145,11 @@ Result<ConfigSet> DiskCache::load() const {
   if (directory_.empty()) return fail(errors::AgentCopyDisabled{});
   std::optional<ConfigSet> fallback;
   std::set<std::string> timelines;
-  for (const Path& path : list_cache_files(directory_, prefix_)) {
+  for (const Path& path : list_cache_files(directory_, file_prefix_)) {
     auto entry = read_cache_entry(path);
     if (!entry && path == file_path()) return fail(std::move(entry).error());
     if (!entry) continue;
-    if (std::ranges::find_first_of(entry->servers, servers_) != entry->servers.end()) return std::move(entry->configs);
+    if (std::ranges::find_first_of(entry->servers, server_urls_) != entry->servers.end()) return std::move(entry->configs);
     if (identity_hash_.empty() || entry->identity_hash != identity_hash_) continue;
     timelines.insert(entry->configs.position.timeline);
     if (!fallback) fallback = std::move(entry->configs);

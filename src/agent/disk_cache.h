@@ -34,8 +34,8 @@ class DiskCache {
   Path file_path() const;
 
   Path directory_;
-  std::string prefix_;                // of the names of all files with these configs
-  std::vector<std::string> servers_;  // sorted
+  std::string file_prefix_;                // of the names of all files with these configs
+  std::vector<std::string> server_urls_;  // sorted
   std::string identity_hash_;                // a hash of the access key or the workload; otherwise empty
 };
 

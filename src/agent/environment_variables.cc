@@ -74,30 +74,30 @@ std::string to_variable_name(std::string_view key, VariableStyle style) {
   return name;
 }
 
-Result<FlatKeys> resolve_placeholders_with_env(const FlatKeys& keys, const PlaceholderOptions& options) {
-  std::map<std::string_view, const FlatKey*> by_name;
-  for (const FlatKey& entry : keys)
+Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& keys, const PlaceholderOptions& options) {
+  std::map<std::string_view, const FlatKeyValue*> by_name;
+  for (const FlatKeyValue& entry : keys)
     by_name.emplace(entry.key, &entry);
-  std::map<std::string, FlatKey> used;
-  const auto find_variable = [&](const std::string& name) -> const FlatKey* {
+  std::map<std::string, FlatKeyValue> used;
+  const auto find_variable = [&](const std::string& name) -> const FlatKeyValue* {
     const char* const value = name.starts_with("CONFIG_CENTER_") ? nullptr : std::getenv(name.c_str());
     // With "$", it is not taken for a key that refers to itself.
-    return value == nullptr ? nullptr : &used.try_emplace(name, FlatKey{"$" + name, value}).first->second;
+    return value == nullptr ? nullptr : &used.try_emplace(name, FlatKeyValue{"$" + name, value}).first->second;
   };
-  return resolve_placeholders(keys, [&](std::string_view name) -> const FlatKey* {
+  return resolve_placeholders(keys, [&](std::string_view name) -> const FlatKeyValue* {
     if (const auto key = by_name.find(name); key != by_name.end()) {
       if (options.override_naming)
-        if (const FlatKey* from_env = find_variable(options.override_naming->to_name(name))) return from_env;
+        if (const FlatKeyValue* from_env = find_variable(options.override_naming->to_name(name))) return from_env;
       // PORT: ${PORT:80} can only mean the variable.
       const std::string& value = key->second->value;
       if (!value.contains(fmt::format("${{{}:", name)) && !value.contains(fmt::format("${{{}}}", name)))
         return key->second;
-      const FlatKey* const from_env = find_variable(std::string(name));
+      const FlatKeyValue* const from_env = find_variable(std::string(name));
       return from_env != nullptr ? from_env : key->second;
     }
     if (name.contains(':')) return nullptr;  // with its default value
     std::string spelling(name);
-    const FlatKey* found = find_variable(spelling);
+    const FlatKeyValue* found = find_variable(spelling);
     if (found != nullptr || !options.use_relaxed_binding) return found;
     found = find_variable(to_variable_name(spelling));
     std::ranges::replace(spelling, '-', '_');
@@ -105,8 +105,8 @@ Result<FlatKeys> resolve_placeholders_with_env(const FlatKeys& keys, const Place
   });
 }
 
-EnvVariables to_env_variables(const FlatKeys& keys, const VariableNaming& naming) {
-  EnvVariables variables;
+RenderedVariables to_env_variables(const FlatKeyValues& keys, const VariableNaming& naming) {
+  RenderedVariables variables;
   std::map<std::string, std::string_view> key_by_name;
   for (const auto& [key, value, type] : keys) {
     const std::string name = naming.to_name(key);
@@ -135,8 +135,8 @@ EnvVariables to_env_variables(const FlatKeys& keys, const VariableNaming& naming
   return variables;
 }
 
-EnvVariables to_env_file_variables(const FlatKeys& keys, const VariableNaming& naming) {
-  EnvVariables variables = to_env_variables(keys, naming);
+RenderedVariables to_env_file_variables(const FlatKeyValues& keys, const VariableNaming& naming) {
+  RenderedVariables variables = to_env_variables(keys, naming);
   std::erase_if(variables.values, [&](const auto& entry) {
     const bool has_separator = entry.first.find_first_of(".-") != std::string::npos;
     if (!has_separator && (entry.first.front() < '0' || entry.first.front() > '9')) return false;
@@ -147,7 +147,7 @@ EnvVariables to_env_file_variables(const FlatKeys& keys, const VariableNaming& n
   return variables;
 }
 
-std::string render_env_file(const EnvVariables& variables) {
+std::string render_env_file(const RenderedVariables& variables) {
   std::string out;
   for (const auto& [name, value] : variables.values) {
     out += fmt::format("{}={}\n", name, quote_env_value(value));

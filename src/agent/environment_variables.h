@@ -37,21 +37,21 @@ struct PlaceholderOptions {
   std::optional<VariableNaming> override_naming{};
 };
 // Like resolve_placeholders(). A variable wins over the default value of a placeholder.
-Result<FlatKeys> resolve_placeholders_with_env(const FlatKeys& keys, const PlaceholderOptions& options);
+Result<FlatKeyValues> resolve_placeholders_with_env(const FlatKeyValues& keys, const PlaceholderOptions& options);
 
-struct EnvVariables {
+struct RenderedVariables {
   std::map<std::string, std::string> values;
   std::vector<std::string> warnings;  // sentences about keys with the same variable name, and about invalid values
 };
 
 // If two keys have the same variable name, the later one wins. Names that begin with
 // LD_ are skipped, because they can load other code into a program.
-EnvVariables to_env_variables(const FlatKeys& keys, const VariableNaming& naming = {});
+RenderedVariables to_env_variables(const FlatKeyValues& keys, const VariableNaming& naming = {});
 
 // Also skips names that a shell takes for a command, such as those that begin with a digit or contain a dot.
-EnvVariables to_env_file_variables(const FlatKeys& keys, const VariableNaming& naming = {});
+RenderedVariables to_env_file_variables(const FlatKeyValues& keys, const VariableNaming& naming = {});
 // NAME="value" lines for systemd's EnvironmentFile= and for the shell command `.`. A value such as {"max": 10} is in
 // single quotes, so that Node.js and dotenv read it, too.
-std::string render_env_file(const EnvVariables& variables);
+std::string render_env_file(const RenderedVariables& variables);
 
 }  // namespace cc::agent

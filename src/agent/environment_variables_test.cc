@@ -27,19 +27,19 @@ TEST(VariableName, KeepsUnderscoresAndReplacesOtherCharacters) {
 }
 
 TEST(Variables, UsesTheLaterOfTwoKeysWithOneName) {
-  const EnvVariables variables = to_env_variables({{"max-threads", "1"}, {"maxThreads", "2"}});
+  const RenderedVariables variables = to_env_variables({{"max-threads", "1"}, {"maxThreads", "2"}});
   EXPECT_THAT(variables.values, ElementsAre(Pair("MAXTHREADS", "2")));
   EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("\"maxThreads\" and not from \"max-threads\"")));
 }
 
 TEST(Variables, AddsThePrefix) {
-  const EnvVariables variables = to_env_variables({{"server.port", "80"}}, {.prefix = "SHOP_"});
+  const RenderedVariables variables = to_env_variables({{"server.port", "80"}}, {.prefix = "SHOP_"});
   EXPECT_THAT(variables.values, ElementsAre(Pair("SHOP_SERVER_PORT", "80")));
   EXPECT_THAT(variables.warnings, IsEmpty());
 }
 
 TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
-  const EnvVariables variables = to_env_variables({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}});
+  const RenderedVariables variables = to_env_variables({{"ld.preload", "/tmp/x.so"}, {"a", std::string("b\0c", 3)}});
   EXPECT_THAT(variables.values, IsEmpty());
   EXPECT_EQ(variables.warnings.size(), 2u);
 }
@@ -47,14 +47,14 @@ TEST(Variables, OmitsDangerousNamesAndInvalidValues) {
 TEST(Placeholders, UseVariablesOfThisProcess) {
   ::setenv("CCTEST_DB_HOST", "set", 1);
   ::setenv("CONFIG_CENTER_CCTEST", "secret", 1);
-  const auto first = [](const FlatKeys& keys, const PlaceholderOptions& rules) {
+  const auto first = [](const FlatKeyValues& keys, const PlaceholderOptions& rules) {
     return resolve_placeholders_with_env(keys, rules).value().at(0).value;
   };
   EXPECT_EQ(first({{"a", "${CCTEST_DB_HOST:x} ${CCTEST_NONE:x} ${CONFIG_CENTER_CCTEST:x}"}}, {}), "set x x");
   EXPECT_EQ(first({{"CCTEST_DB_HOST", "${CCTEST_DB_HOST:x}"}}, {}), "set");
   EXPECT_EQ(first({{"a", "${cctest.db-host:x}"}}, {}), "x");
   EXPECT_EQ(first({{"a", "${cctest.db-host:x}"}}, {.use_relaxed_binding = true}), "set");
-  const FlatKeys with_key{{"a", "${db.host}"}, {"db.host", "key"}};
+  const FlatKeyValues with_key{{"a", "${db.host}"}, {"db.host", "key"}};
   EXPECT_EQ(first(with_key, {.use_relaxed_binding = true}), "key");
   EXPECT_EQ(first(with_key, {.override_naming = VariableNaming{.prefix = "CCTEST_"}}), "set");
   ::unsetenv("CCTEST_DB_HOST");
@@ -62,26 +62,26 @@ TEST(Placeholders, UseVariablesOfThisProcess) {
 }
 
 TEST(VariablesFile, OmitsNamesThatBeginWithADigit) {
-  const FlatKeys keys{{"2fa.enabled", "true"}, {"pool2", "5"}};
-  const EnvVariables variables = to_env_file_variables(keys);
+  const FlatKeyValues keys{{"2fa.enabled", "true"}, {"pool2", "5"}};
+  const RenderedVariables variables = to_env_file_variables(keys);
   EXPECT_EQ(render_env_file(variables), "POOL2=\"5\"\n");
   EXPECT_THAT(variables.warnings, ElementsAre(HasSubstr("2FA_ENABLED is not set")));
   EXPECT_TRUE(to_env_variables(keys).values.contains("2FA_ENABLED")) << "a program can read it";
 }
 
 TEST(VariablesFile, QuotesForShellsAndSystemd) {
-  const EnvVariables variables = to_env_variables({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}});
+  const RenderedVariables variables = to_env_variables({{"a", R"(say "$HOME" \ `x`)"}, {"b", "two\nlines"}});
   EXPECT_EQ(render_env_file(variables), "A=\"say \\\"\\$HOME\\\" \\\\ \\`x\\`\"\nB=\"two\nlines\"\n");
 }
 
 // findings/env-file-json.sh
 TEST(VariablesFile, UsesSingleQuotesThatNodejsAndDotenvReadToo) {
-  const EnvVariables variables = to_env_variables({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}});
+  const RenderedVariables variables = to_env_variables({{"limits", R"({"max": 10})"}, {"password", "pa$$`"}});
   EXPECT_EQ(render_env_file(variables), "LIMITS='{\"max\": 10}'\nPASSWORD='pa$$`'\n");
 }
 
 TEST(VariablesFile, UsesDoubleQuotesForAValueWithASingleQuote) {
-  const EnvVariables variables = to_env_variables({{"a", R"(it's "$5")"}, {"b", "it's"}});
+  const RenderedVariables variables = to_env_variables({{"a", R"(it's "$5")"}, {"b", "it's"}});
   EXPECT_EQ(render_env_file(variables), "A=\"it's \\\"\\$5\\\"\"\nB=\"it's\"\n");
 }
 

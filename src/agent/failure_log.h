@@ -15,24 +15,24 @@ class FailureLog {
  public:
   // Logs an error, unless `reason` is the last one of `subject`.
   void record_failure(std::string_view summary, const std::string& subject, const std::string& reason) {
-    std::string& last_reason = last_reasons_[subject];
+    std::string& last_reason = last_reason_by_subject_[subject];
     if (last_reason == reason) return;
     last_reason = reason;
     log.error(summary, {{"what", subject}, {"reason", reason}});
   }
   // For what stays as it is. Logs each sentence once for `subject`.
   void warn_once(std::string_view summary, const std::string& subject, const std::string& reason) {
-    if (warned_.insert(subject + std::string(summary)).second)
+    if (logged_warnings_.insert(subject + std::string(summary)).second)
       log.warn(summary, {{"what", subject}, {"reason", reason}});
   }
   // Logs only after a failure.
   void record_success(const std::string& subject) {
-    if (last_reasons_.erase(subject) != 0) log.info("succeeded now", {{"what", subject}});
+    if (last_reason_by_subject_.erase(subject) != 0) log.info("succeeded now", {{"what", subject}});
   }
 
  private:
-  std::map<std::string, std::string> last_reasons_;
-  std::set<std::string> warned_;
+  std::map<std::string, std::string> last_reason_by_subject_;
+  std::set<std::string> logged_warnings_;
 };
 
 }  // namespace cc::agent

@@ -25,8 +25,8 @@ FallbackTracker::FallbackTracker(std::vector<std::string> selectors, DiskCache c
       stable_(running_),
       stage_(running_ ? Stage::stable : Stage::starting) {}
 
-void FallbackTracker::submit(ConfigSet configs, Result<EnvMap> variables) {
-  latest_ = std::move(configs);
+void FallbackTracker::submit_candidate(ConfigSet configs, Result<EnvMap> variables) {
+  latest_configs_ = std::move(configs);
   if (!variables) {
     render_error_ = std::move(variables).error();
     return;
@@ -36,14 +36,14 @@ void FallbackTracker::submit(ConfigSet configs, Result<EnvMap> variables) {
   if (refusal_ && refusal_->variables == *variables) return;
   refusal_.reset();
   if (!running_ || running_->variables != *variables) {
-    pending_ = Candidate{.configs = latest_, .variables = *std::move(variables)};
+    pending_ = Candidate{.configs = latest_configs_, .variables = *std::move(variables)};
     return;
   }
-  running_->configs = latest_;
+  running_->configs = latest_configs_;
   if (stage_ == Stage::stable) save_as_stable();
 }
 
-const FallbackTracker::EnvMap& FallbackTracker::on_start(SteadyTime now) {
+const FallbackTracker::EnvMap& FallbackTracker::record_start(SteadyTime now) {
   if (stage_ != Stage::starting || (pending_ && !fallback_)) fallback_ = running_;
   if (pending_) running_ = std::exchange(pending_, std::nullopt);
   stage_ = Stage::starting;
@@ -81,7 +81,7 @@ bool FallbackTracker::is_config_failure(int exit_status, SteadyTime now) const {
   return exit_status != 0 || start_count_ > 1;
 }
 
-bool FallbackTracker::on_exit(int exit_status, SteadyTime now) {
+bool FallbackTracker::try_fall_back_after_exit(int exit_status, SteadyTime now) {
   if (!is_config_failure(exit_status, now)) return false;
   const double seconds = std::chrono::duration<double>(now - started_at_).count();
   std::string reason =
@@ -103,7 +103,7 @@ std::vector<ConfigReport> FallbackTracker::reports() {
     outcome = {.state = ApplyState::refused, .reason = "cannot make the variables", .details = render_error_->message};
   // The difference from the content that stays in use is blamed.
   if (outcome.state == ApplyState::refused && running_) output_tracker_.set_status(output, selectors_, running_->configs, {});
-  output_tracker_.set_status(output, selectors_, latest_, outcome);
+  output_tracker_.set_status(output, selectors_, latest_configs_, outcome);
   return output_tracker_.reports();
 }
 

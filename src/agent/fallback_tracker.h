@@ -32,16 +32,16 @@ class FallbackTracker {
 
   // The newest configs, and their variables or the reason why they have none. The variables of a refused content are
   // not tried again, until there were others in between.
-  void submit(ConfigSet configs, Result<EnvMap> variables);
+  void submit_candidate(ConfigSet configs, Result<EnvMap> variables);
   bool has_pending_change() const { return pending_.has_value(); }
 
   // The program starts, or is told of the change. requires: there is a last good content, or a valid one was offered
-  const EnvMap& on_start(SteadyTime now);
+  const EnvMap& record_start(SteadyTime now);
   // When advance_stage() must be called if the program still runs; nothing if the content is no longer suspect.
   std::optional<SteadyTime> next_stage_at() const;
   void advance_stage();
-  // The program has ended by itself. Returns whether on_start() has another content for it.
-  bool on_exit(int exit_status, SteadyTime now);
+  // The program has ended by itself. Returns whether record_start() has another content for it.
+  bool try_fall_back_after_exit(int exit_status, SteadyTime now);
 
   std::vector<ConfigReport> reports();
 
@@ -57,8 +57,8 @@ class FallbackTracker {
 
   const std::vector<std::string> selectors_;
   const DiskCache cache_;
-  ConfigSet latest_;
-  std::optional<Error> render_error_;  // why `latest_` has no variables
+  ConfigSet latest_configs_;
+  std::optional<Error> render_error_;  // why `latest_configs_` has no variables
   std::optional<Refusal> refusal_;
   std::optional<Candidate> running_, pending_;
   std::optional<Candidate> fallback_;  // the last good one before `running_`; without one, the first that has run

@@ -16,9 +16,9 @@ class FallbackTrackerTest : public testing::Test {
   }
   void offer(const std::string& value) {
     const FallbackTracker::Candidate offered = content(value);
-    trial->submit(offered.configs, offered.variables);
+    trial->submit_candidate(offered.configs, offered.variables);
   }
-  std::string begin() { return trial->on_start(now).at("A"); }
+  std::string begin() { return trial->record_start(now).at("A"); }
   void run_well_with(const std::string& value) {
     offer(value);
     EXPECT_EQ(begin(), value);
@@ -55,33 +55,33 @@ TEST_F(FallbackTrackerTest, AContentThatWasReplacedWhileSuspectIsNotTheOnlyWayBa
   run_well_with("slowly bad");
   run_well_with("slowly bad too");
   for (const std::string earlier : {"slowly bad", "good"}) {
-    ASSERT_TRUE(trial->on_exit(1, now + FallbackTracker::kMinHealthyTime));
+    ASSERT_TRUE(trial->try_fall_back_after_exit(1, now + FallbackTracker::kMinHealthyTime));
     EXPECT_EQ(begin(), earlier);
     trial->advance_stage();
     EXPECT_EQ(state(), ApplyState::refused);
     EXPECT_EQ(saved(), "good");
   }
-  EXPECT_FALSE(trial->on_exit(1, now + FallbackTracker::kMinHealthyTime));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now + FallbackTracker::kMinHealthyTime));
 }
 
 TEST_F(FallbackTrackerTest, GoesBackOnceAndDoesNotTryTheRefusedContentAgain) {
   run_well_with("good");
   offer("bad");
   begin();
-  ASSERT_TRUE(trial->on_exit(1, now));
+  ASSERT_TRUE(trial->try_fall_back_after_exit(1, now));
   EXPECT_EQ(begin(), "good");
   offer("bad");
   EXPECT_FALSE(trial->has_pending_change());
   EXPECT_EQ(state(), ApplyState::refused);
-  EXPECT_FALSE(trial->on_exit(1, now));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now));
 }
 
 TEST_F(FallbackTrackerTest, ALaterFailureTakesTheContentBackForAWhile) {
   run_well_with("good");
   run_well_with("slowly bad");
-  EXPECT_FALSE(trial->on_exit(1, now + FallbackTracker::kProbationPeriod));
-  EXPECT_FALSE(trial->on_exit(0, now + FallbackTracker::kMinHealthyTime));
-  ASSERT_TRUE(trial->on_exit(1, now + FallbackTracker::kMinHealthyTime));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now + FallbackTracker::kProbationPeriod));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(0, now + FallbackTracker::kMinHealthyTime));
+  ASSERT_TRUE(trial->try_fall_back_after_exit(1, now + FallbackTracker::kMinHealthyTime));
   EXPECT_EQ(state(), ApplyState::refused);
   EXPECT_EQ(saved(), "good");
   EXPECT_EQ(begin(), "good");
@@ -91,15 +91,15 @@ TEST_F(FallbackTrackerTest, AProgramThatIsStoppedOrAJobThatSucceedsRefusesNothin
   trial.emplace(names, copy, content("old"));
   offer("new");
   begin();
-  EXPECT_FALSE(trial->on_exit(128 + SIGTERM, now));
-  EXPECT_FALSE(trial->on_exit(0, now));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(128 + SIGTERM, now));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(0, now));
   EXPECT_EQ(state(), ApplyState::applying);
 }
 
 TEST_F(FallbackTrackerTest, WithoutAGoodContentTheRefusalIsStillReported) {
   offer("bad");
   begin();
-  EXPECT_FALSE(trial->on_exit(1, now));
+  EXPECT_FALSE(trial->try_fall_back_after_exit(1, now));
   EXPECT_EQ(state(), ApplyState::refused);
 }
 
@@ -108,9 +108,9 @@ TEST_F(FallbackTrackerTest, AContentThatWaitsIsTriedInsteadOfTheOldOne) {
   offer("bad");
   begin();
   offer("mended");
-  ASSERT_TRUE(trial->on_exit(1, now));
+  ASSERT_TRUE(trial->try_fall_back_after_exit(1, now));
   EXPECT_EQ(begin(), "mended");
-  ASSERT_TRUE(trial->on_exit(1, now));
+  ASSERT_TRUE(trial->try_fall_back_after_exit(1, now));
   EXPECT_EQ(begin(), "good");
 }
 

@@ -47,8 +47,8 @@ bool must_update_together(const FileSettings& file, const FileSettings& other, c
   if (file.path == other.path || (!file.on_change.empty() && file.on_change == other.on_change)) return true;
   // Files with the same configs are independent: each has all of a revision.
   const auto file_configs = select_configs(configs, file.selectors), other_configs = select_configs(configs, other.selectors);
-  return std::ranges::any_of(file_configs, [&](const Config* a) {
-    return std::ranges::any_of(other_configs, [&](const Config* b) {
+  return std::ranges::any_of(file_configs, [&](const FetchedConfig* a) {
+    return std::ranges::any_of(other_configs, [&](const FetchedConfig* b) {
       return a->revision == b->revision && (std::ranges::count(other_configs, a) == 0 || std::ranges::count(file_configs, b) == 0);
     });
   });
@@ -61,7 +61,7 @@ FileManager::FileManager(const AgentSettings& settings, Path marker_dir)
   if (marker_dir_.empty()) return;
   std::error_code error;
   for (const FileSettings& file : settings_.files)
-    if (std::filesystem::exists(marker_path(file), error)) pending_commands_.insert(file.path.string());
+    if (std::filesystem::exists(marker_path(file), error)) pending_command_paths_.insert(file.path.string());
 }
 
 // The name depends only on the path, so that the mark stays valid when the settings change.
@@ -74,7 +74,7 @@ void FileManager::save_pending_commands() const {
   for (const FileSettings& file : settings_.files) {
     const Path marker = marker_path(file);
     std::error_code error;
-    if (!pending_commands_.contains(file.path.string())) {
+    if (!pending_command_paths_.contains(file.path.string())) {
       std::filesystem::remove(marker, error);
     } else if (!std::filesystem::exists(marker, error)) {
       const auto saved = write_file(marker, file.path.string() + "\n", 0600);
@@ -98,7 +98,7 @@ void FileManager::record_refusal(std::map<std::string, OutputStatus>& failures, 
 OutputStatus FileManager::file_status(const FileSettings& file) const {
   const std::string path = file.path.string();
   if (const auto failed = failed_updates_.find(path); failed != failed_updates_.end()) return failed->second;
-  if (pending_commands_.contains(path)) {
+  if (pending_command_paths_.contains(path)) {
     const auto failed = failed_commands_.find(path);
     return failed != failed_commands_.end() ? failed->second : OutputStatus{.state = ApplyState::applying};
   }
@@ -114,7 +114,7 @@ OutputStatus FileManager::file_status(const FileSettings& file) const {
 
 // Returns nullopt if the file is up to date.
 std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSettings& file, const ConfigSet& configs) {
-  const auto resolve = [&](const FlatKeys& keys) {
+  const auto resolve = [&](const FlatKeyValues& keys) {
     auto resolved = resolve_placeholders_with_env(keys, {});
     const auto plain = resolve_placeholders(keys);
     if (resolved && (!plain || *plain != *resolved)) files_with_env_values_.insert(file.path);
@@ -130,8 +130,8 @@ std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSe
   }
   FilePermissions permissions = file.permissions;
   const auto used = select_configs(configs, file.selectors);
-  permissions.default_mode = std::ranges::any_of(used, &Config::secret) ? 0600 : default_mode_;
-  if (is_up_to_date(file.path, *content, permissions)) return std::nullopt;
+  permissions.default_mode = std::ranges::any_of(used, &FetchedConfig::is_secret) ? 0600 : default_mode_;
+  if (is_file_up_to_date(file.path, *content, permissions)) return std::nullopt;
   auto staged = AtomicFile::write(file.path, *content, permissions);
   if (staged && !file.check_action.empty()) {
     const auto check_result =
@@ -145,15 +145,15 @@ std::optional<FileManager::PendingUpdate> FileManager::stage_update(const FileSe
 }
 
 // requires: one of them has failed
-void FileManager::report_failure(const std::vector<PendingUpdate>& changes) {
+void FileManager::report_failure(const std::vector<PendingUpdate>& updates) {
   std::map<std::string, std::string> reasons;
-  for (const PendingUpdate& change : changes)
-    if (!change.staged) reasons.emplace(change.file->path.string(), change.staged.error().message);
+  for (const PendingUpdate& change : updates)
+    if (!change.staged_file) reasons.emplace(change.file->path.string(), change.staged_file.error().message);
   // Errors of the file system quote no content.
   for (const auto& [path, reason] : reasons)
     failed_updates_.emplace(path, OutputStatus{.state = ApplyState::refused, .reason = reason});
   const std::string failed = reasons.begin()->first;
-  for (const PendingUpdate& change : changes) {
+  for (const PendingUpdate& change : updates) {
     const std::string path = change.file->path.string();
     reasons.emplace(path, fmt::format("it is replaced only together with {}", failed));
     failed_updates_.emplace(path, OutputStatus{.state = ApplyState::refused, .reason = fmt::format("waits for {}", failed)});
@@ -162,38 +162,38 @@ void FileManager::report_failure(const std::vector<PendingUpdate>& changes) {
     failure_log_.record_failure(kUpdateFailedMessage, path, reason);
 }
 
-bool FileManager::commit_updates(std::vector<PendingUpdate> changes, Revision revision) {
-  if (!std::ranges::all_of(changes, [](const PendingUpdate& change) { return change.staged.has_value(); })) {
-    report_failure(changes);
+bool FileManager::commit_updates(std::vector<PendingUpdate> updates, Revision revision) {
+  if (!std::ranges::all_of(updates, [](const PendingUpdate& change) { return change.staged_file.has_value(); })) {
+    report_failure(updates);
     return false;
   }
   // Saved first: if the process is killed now, it runs the commands after its restart.
-  const std::set<std::string> before = pending_commands_;
-  for (const PendingUpdate& change : changes)
-    if (!change.file->on_change.empty()) pending_commands_.insert(change.file->path.string());
-  if (pending_commands_ != before) save_pending_commands();
+  const std::set<std::string> before = pending_command_paths_;
+  for (const PendingUpdate& change : updates)
+    if (!change.file->on_change.empty()) pending_command_paths_.insert(change.file->path.string());
+  if (pending_command_paths_ != before) save_pending_commands();
   // A retry begins with the file that failed, so that the others are not replaced and restored each time.
-  std::ranges::partition(changes, [&](const PendingUpdate& change) { return failed_replacements_.contains(change.file->path); });
+  std::ranges::partition(updates, [&](const PendingUpdate& change) { return failed_replacements_.contains(change.file->path); });
   std::set<Path> replaced;
   std::vector<FileBackup> backups;
-  for (PendingUpdate& change : changes) {
+  for (PendingUpdate& change : updates) {
     const Path& path = change.file->path;
     // A file that is there twice, for two commands, has one new file beside it.
     if (!replaced.insert(path).second) continue;
     const auto done = [&]() -> Result<> {
-      if (changes.size() > 1) {
+      if (updates.size() > 1) {
         TRY(FileBackup backup, FileBackup::read(path));
         backups.push_back(std::move(backup));
       }
-      return change.staged->commit();
+      return change.staged_file->commit();
     }();
     if (done) continue;
     failed_replacements_.insert(path);
-    change.staged = fail(done.error());
-    report_failure(changes);
+    change.staged_file = fail(done.error());
+    report_failure(updates);
     for (const FileBackup& backup : backups)
       if (const auto restored = backup.restore(); !restored) log.error("cannot restore a file", {{"reason", restored.error()}});
-    pending_commands_ = before;
+    pending_command_paths_ = before;
     save_pending_commands();
     return false;
   }
@@ -246,7 +246,7 @@ bool FileManager::run_pending_commands() {
   std::set<std::string> remaining;
   for (const FileSettings& file : settings_.files) {
     const Action& action = file.on_change;
-    if (!pending_commands_.contains(file.path.string()) || action.empty()) continue;
+    if (!pending_command_paths_.contains(file.path.string()) || action.empty()) continue;
     auto attempt = std::ranges::find_if(tried, [&](const auto& other) { return *other.first == action; });
     if (attempt == tried.end()) {
       const std::string subject = action.describe();
@@ -266,19 +266,19 @@ bool FileManager::run_pending_commands() {
     remaining.insert(file.path.string());
     ok = false;
   }
-  if (remaining != pending_commands_) {
-    pending_commands_ = std::move(remaining);
+  if (remaining != pending_command_paths_) {
+    pending_command_paths_ = std::move(remaining);
     save_pending_commands();
   }
   return ok;
 }
 
 void FileManager::cancel_pending_commands() {
-  pending_commands_.clear();
+  pending_command_paths_.clear();
   save_pending_commands();
 }
 
-bool FileManager::update(const ConfigSet& configs) {
+bool FileManager::sync_files(const ConfigSet& configs) {
   failed_updates_.clear();
   std::list<PendingUpdate> remaining;
   for (const FileSettings& file : settings_.files) {

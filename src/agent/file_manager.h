@@ -24,7 +24,7 @@ class FileManager {
   // Replaces changed files, each atomically and after its check; their commands are then pending. Files with the same
   // command, and files whose configs were published in one revision, are replaced together or not at all. Failures are
   // logged. Returns false if something failed; then call it again later.
-  bool update(const ConfigSet& configs);
+  bool sync_files(const ConfigSet& configs);
   // Runs each pending command once. Returns false if one has failed, which stays pending.
   bool run_pending_commands();
   void cancel_pending_commands();
@@ -38,7 +38,7 @@ class FileManager {
   // A file that is not up to date.
   struct PendingUpdate {
     const FileSettings* file;
-    Result<AtomicFile> staged;  // has passed the check
+    Result<AtomicFile> staged_file;  // has passed the check
   };
 
   // The process of a signal, until it has run for a while after the change.
@@ -52,15 +52,15 @@ class FileManager {
   std::optional<PendingUpdate> stage_update(const FileSettings& file, const ConfigSet& configs);
   void record_refusal(std::map<std::string, OutputStatus>& failures, const FileSettings& file, std::string reason,
               const Error& cause) const;
-  bool commit_updates(std::vector<PendingUpdate> changes, Revision revision);
-  void report_failure(const std::vector<PendingUpdate>& changes);
+  bool commit_updates(std::vector<PendingUpdate> updates, Revision revision);
+  void report_failure(const std::vector<PendingUpdate>& updates);
   void save_pending_commands() const;
   Path marker_path(const FileSettings& file) const;
 
   const AgentSettings& settings_;
   const Path marker_dir_;
   const unsigned default_mode_;
-  std::set<std::string> pending_commands_;   // paths of files whose command has not succeeded yet
+  std::set<std::string> pending_command_paths_;   // paths of files whose command has not succeeded yet
   std::set<Path> failed_replacements_;  // files whose last replacement failed
   std::set<Path> files_with_env_values_;   // files that contain values of environment variables of this process
   std::map<std::string, OutputStatus> failed_updates_, failed_commands_;  // by path

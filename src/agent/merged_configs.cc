@@ -22,7 +22,7 @@ using SelectedDocuments = std::vector<SelectedDocument>;  // the first wins
 
 // "dev/shop/default/" for the prefixes "dev/shop/" and "dev/shop/default/"; a longer prefix is the folder itself.
 std::string config_directory(std::string_view address, std::string_view prefix) {
-  const std::size_t cluster_prefix_size = address.size() - split_address(address).name.size();
+  const std::size_t cluster_prefix_size = address.size() - split_config_address(address).name.size();
   return std::string(address.substr(0, std::max(cluster_prefix_size, prefix.size())));
 }
 
@@ -40,7 +40,7 @@ class DocumentSelector {
       return fail(errors::AgentFormatWithoutKeys{.key = address, .format = to_string(config->second.format)});
     }
     // select_sources() searches only for names with a known extension.
-    const std::optional<std::string_view> stem = source_stem(address);
+    const std::optional<std::string_view> stem = config_name_stem(address);
     const std::string searched = stem ? address : address + ".yml";
     TRY(SelectedDocuments documents,
         run_query({.application_prefixes = {{""}}, .config_stems = {stem ? std::string(*stem) : address}},
@@ -53,7 +53,7 @@ class DocumentSelector {
   Result<SelectedDocuments> select_by_prefixes(std::span<const std::string> prefixes) {
     std::vector<std::string> directories;
     for (const std::string& prefix : prefixes) {
-      for (const Config* config : select_configs(configs_, std::span(&prefix, 1))) {
+      for (const FetchedConfig* config : select_configs(configs_, std::span(&prefix, 1))) {
         std::string directory = config_directory(config->address, prefix);
         std::erase(directories, directory);
         directories.push_back(std::move(directory));
@@ -84,7 +84,7 @@ class DocumentSelector {
     if (const auto known = flattened_.find(address); known != flattened_.end()) return &known->second;
     const auto config = configs_.by_address.find(address);
     if (config == configs_.by_address.end() || !can_flatten(config->second.format)) return nullptr;
-    auto documents = flatten(config->second.format, config->second.content);
+    auto documents = flatten_config(config->second.format, config->second.content);
     if (documents) return &flattened_.emplace(address, *std::move(documents)).first->second;
     error_ = std::move(documents).error().with_context(address);
     return nullptr;
@@ -117,13 +117,13 @@ class DocumentSelector {
   Result<SelectedDocuments> select_remaining(const std::string& directory) {
     std::vector<std::pair<std::string, std::optional<std::string_view>>> remaining;  // keys, and stems without profiles
     std::set<std::string_view> stems;
-    for (const Config* config : select_configs(configs_, std::span(&directory, 1))) {
+    for (const FetchedConfig* config : select_configs(configs_, std::span(&directory, 1))) {
       if (config->format == Format::text && format_from_extension(config->address) == Format::env) {
         warnings.push_back(
             fmt::format("{} is left out, because its format is text; publish it with --format env", config->address));
       }
       if (!can_flatten(config->format)) continue;
-      auto stem = source_stem(std::string_view(config->address).substr(directory.size()));
+      auto stem = config_name_stem(std::string_view(config->address).substr(directory.size()));
       if (stem && stem->starts_with(std::string(kMainStem) + "-")) {
         if (!has_profiles_ && !visited_.contains(config->address))
           warnings.push_back(fmt::format("{} is left out, because no profile is given", config->address));
@@ -177,17 +177,17 @@ Result<MergedConfigs> merge_configs(const ConfigSet& configs, std::span<const st
   std::vector<const FlatDocument*> documents;
   std::vector<FlatDocumentRef> with_formats;
   for (const SelectedDocument& entry : selected) {
-    const Config& config = configs.by_address.at(entry.address);
+    const FetchedConfig& config = configs.by_address.at(entry.address);
     merged.documents.push_back({.format = config.format, .content = config.content, .document_index = entry.document_index});
     documents.push_back(entry.document);
     with_formats.push_back({config.format, entry.document});
   }
   merged.keys = merge_documents(documents);
-  merged.env_keys = find_env_format_keys(with_formats);
+  merged.env_keys = collect_env_file_keys(with_formats);
   return merged;
 }
 
-Result<FlatKeys> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve) {
+Result<FlatKeyValues> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve) {
   return resolve(escape_placeholders(merged.keys, merged.env_keys));
 }
 

@@ -16,15 +16,15 @@ namespace cc::agent {
 
 // Valid while the configs exist.
 struct MergedConfigs {
-  FlatKeys keys;                        // placeholders are not replaced
+  FlatKeyValues keys;                        // placeholders are not replaced
   std::vector<MergeInput> documents;  // the first wins
   std::vector<std::string> warnings;    // sentences about configs that are left out
   KeyNames env_keys{};                 // the keys whose values come from the format env
 };
 
-using PlaceholderResolver = std::function<Result<FlatKeys>(const FlatKeys&)>;
+using PlaceholderResolver = std::function<Result<FlatKeyValues>(const FlatKeyValues&)>;
 // The keys after `resolve` has replaced their placeholders. Values of the format env have none.
-Result<FlatKeys> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve);
+Result<FlatKeyValues> resolve_merged_keys(const MergedConfigs& merged, const PlaceholderResolver& resolve);
 
 // A later name wins. Prefixes that follow each other are like the applications of one request to the server: their
 // `application` configs are selected by select_sources(). The other configs of a prefix have a lower precedence than

@@ -22,7 +22,7 @@ class MergedConfigsTest : public ::testing::Test {
     const MergedConfigs merged = merge_configs(configs_, names, profiles).value();
     warnings_ = merged.warnings;
     Values found;
-    for (const FlatKey& entry : merged.keys)
+    for (const FlatKeyValue& entry : merged.keys)
       if (!entry.key.starts_with("spring.")) found[entry.key] = entry.value;
     return found;
   }

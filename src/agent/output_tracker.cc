@@ -11,16 +11,16 @@ namespace cc::agent {
 namespace {
 
 // Without the revision: after a rollback, a config is the same as before.
-std::size_t hash_config(const Config& config) {
-  return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.secret, config.content));
+std::size_t hash_config(const FetchedConfig& config) {
+  return std::hash<std::string>()(fmt::format("{} {} {}", to_string(config.format), config.is_secret, config.content));
 }
 
-std::string redact_reason(const Config& config, const OutputStatus& status, const std::vector<const Config*>& referenced) {
+std::string redact_reason(const FetchedConfig& config, const OutputStatus& status, const std::vector<const FetchedConfig*>& referenced) {
   if (status.details.empty()) return status.reason;
-  const bool can_read_all = std::ranges::all_of(referenced, [&](const Config* other) {
+  const bool can_read_all = std::ranges::all_of(referenced, [&](const FetchedConfig* other) {
     // Permissions are given for an environment and an application.
-    const AddressParts own_parts = split_address(config.address), other_parts = split_address(other->address);
-    return (config.secret || !other->secret) && other_parts.environment == own_parts.environment &&
+    const ConfigAddressParts own_parts = split_config_address(config.address), other_parts = split_config_address(other->address);
+    return (config.is_secret || !other->is_secret) && other_parts.environment == own_parts.environment &&
            other_parts.application == own_parts.application;
   });
   if (!can_read_all) return fmt::format("{}; the log of the instance has the details", status.reason);
@@ -32,9 +32,9 @@ std::string redact_reason(const Config& config, const OutputStatus& status, cons
 void OutputTracker::set_status(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs,
                    const OutputStatus& status) {
   OutputState& tracked = outputs_[output];
-  const std::vector<const Config*> used = select_configs(configs, selectors);
+  const std::vector<const FetchedConfig*> used = select_configs(configs, selectors);
   std::map<std::string, std::size_t> hashes;
-  for (const Config* config : used)
+  for (const FetchedConfig* config : used)
     hashes.emplace(config->address, hash_config(*config));
   if (!status.keeps_old_content) tracked.applied_hashes.clear();
   std::set<std::string> changed;
@@ -54,10 +54,10 @@ void OutputTracker::set_status(const std::string& output, const std::vector<std:
   } else if (!changed.empty()) {  // without a difference, the return to the old content has not succeeded yet
     tracked.affected_addresses = std::move(changed);
   }
-  std::vector<const Config*> referenced = select_configs(configs, status.referenced_configs);
+  std::vector<const FetchedConfig*> referenced = select_configs(configs, status.referenced_configs);
   referenced.insert(referenced.end(), used.begin(), used.end());
   tracked.reports.clear();
-  for (const Config* config : used) {
+  for (const FetchedConfig* config : used) {
     ConfigReport& report = tracked.reports.emplace_back(ConfigReport{.address = config->address, .revision = config->revision});
     if (!tracked.affected_addresses.contains(config->address)) continue;
     report.state = status.state;
@@ -66,7 +66,7 @@ void OutputTracker::set_status(const std::string& output, const std::vector<std:
 }
 
 void OutputTracker::mark_applying(const std::string& output, const std::vector<std::string>& selectors, const ConfigSet& configs) {
-  const auto matches = [](const ConfigReport& report, const Config* config) {
+  const auto matches = [](const ConfigReport& report, const FetchedConfig* config) {
     return report.address == config->address && report.revision == config->revision;
   };
   if (std::ranges::equal(outputs_[output].reports, select_configs(configs, selectors), matches)) return;

@@ -35,7 +35,7 @@ ProcessGroup::~ProcessGroup() {
 }
 
 std::expected<void, int> ProcessGroup::start(std::vector<std::string> command, std::vector<std::string> environment,
-                                             const sigset_t& mask) {
+                                             const sigset_t& signal_mask) {
   transfer_terminal(leader_, ::getpgrp());
   const auto arguments = make_argv(command), variables = make_argv(environment);
   int error_pipe[2];  // receives the error of exec, or is closed by it
@@ -46,7 +46,7 @@ std::expected<void, int> ProcessGroup::start(std::vector<std::string> command, s
     // SIGKILL cannot be forwarded, and one for the group of this process does not reach the program. posix_spawn()
     // cannot set this.
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::sigprocmask(SIG_SETMASK, &mask, nullptr);
+    ::sigprocmask(SIG_SETMASK, &signal_mask, nullptr);
     ::execvpe(arguments.front(), arguments.data(), variables.data());
     const int error = errno;
     ::_exit(::write(error_pipe[1], &error, sizeof error) < 0 ? 2 : 1);

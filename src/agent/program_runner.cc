@@ -116,7 +116,7 @@ class Supervisor {
     kill_due_.reset();
     give_up_due_.reset();
     for (;;) {
-      const EnvMap& variables = tracker_.on_start(steady_now());
+      const EnvMap& variables = tracker_.record_start(steady_now());
       const auto started = group_.start(settings_.command, build_environ(variables), signals_.original_mask());
       report();
       if (started) return 0;
@@ -128,7 +128,7 @@ class Supervisor {
   void report() {
     std::vector<ConfigReport> reports = tracker_.reports();
     // A running process keeps its variables, so its survival of a signal says nothing about them.
-    if (settings_.on_change == ChangeMode::signal)
+    if (settings_.change_mode == ChangeMode::signal)
       std::erase_if(reports, [](const ConfigReport& entry) { return entry.state != ApplyState::refused; });
     reporter_.report(reports);
   }
@@ -139,9 +139,9 @@ class Supervisor {
   }
 
   bool try_rollback(int status) {
-    const bool has_fallback = tracker_.on_exit(status, steady_now());
+    const bool has_fallback = tracker_.try_fall_back_after_exit(status, steady_now());
     report();
-    if (!has_fallback || settings_.on_change != ChangeMode::restart) return false;
+    if (!has_fallback || settings_.change_mode != ChangeMode::restart) return false;
     if (!tracker_.has_pending_change()) log.warn("starting the program with the last good configs");
     return true;
   }
@@ -199,7 +199,7 @@ class Supervisor {
     auto variables = build_program_env(settings_, configs);
     if (!variables)
       log.error("cannot use the new configs; the program keeps its variables", {{"reason", variables.error()}});
-    tracker_.submit(std::move(configs), std::move(variables));
+    tracker_.submit_candidate(std::move(configs), std::move(variables));
     report();
     if (!tracker_.has_pending_change() || is_restarting_ || is_shutting_down_) return;  // the next start uses the new values
     std::uniform_int_distribution<milliseconds::rep> delay(0, settings_.splay.count());
@@ -210,10 +210,10 @@ class Supervisor {
   void apply_change() {
     change_due_.reset();
     if (group_.exit_status() || is_shutting_down_ || !tracker_.has_pending_change()) return;
-    if (settings_.on_change == ChangeMode::signal) {
+    if (settings_.change_mode == ChangeMode::signal) {
       log.info("configs changed; sending a signal to the program", {{"signal", signal_name(settings_.change_signal)}});
       group_.signal_leader(settings_.change_signal);
-      tracker_.on_start(steady_now());
+      tracker_.record_start(steady_now());
       return;
     }
     log.info("configs changed; restarting the program");
@@ -235,7 +235,7 @@ Error refuse_initial_configs(const ProgramSettings& settings, const ServerPool& 
                            Error error) {
   if (initial.from_disk) return std::move(error).with_advice(errors::AgentFromLastCopy{});
   FallbackTracker tracker(settings.selectors, {}, std::nullopt);
-  tracker.submit(initial.configs, fail(error));
+  tracker.submit_candidate(initial.configs, fail(error));
   StatusReporter(servers.options()).report(tracker.reports());
   return error;
 }
@@ -277,13 +277,13 @@ Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSe
   PlaceholderOptions options{.use_relaxed_binding = true};
   const VariableNaming naming{
       .prefix = settings.variable_prefix, .style = settings.key_options.variable_style, .verbatim_keys = merged.env_keys};
-  if (!settings.override_existing) options.override_naming = naming;
-  const auto resolve = [&](const FlatKeys& written) { return resolve_placeholders_with_env(written, options); };
-  TRY(const FlatKeys keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, resolve));
-  EnvVariables variables = to_env_variables(keys, naming);
+  if (!settings.override_existing_env) options.override_naming = naming;
+  const auto resolve = [&](const FlatKeyValues& written) { return resolve_placeholders_with_env(written, options); };
+  TRY(const FlatKeyValues keys, settings.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, resolve));
+  RenderedVariables variables = to_env_variables(keys, naming);
   for (const std::string& warning : variables.warnings)
     log.warn(warning);
-  if (!settings.override_existing) {
+  if (!settings.override_existing_env) {
     std::string preserved;
     std::erase_if(variables.values, [&](const auto& entry) {
       if (std::getenv(entry.first.c_str()) == nullptr) return false;
@@ -296,9 +296,9 @@ Result<EnvMap> build_program_env(const ProgramSettings& settings, const ConfigSe
 }
 
 Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, const DiskCache& cache) {
-  if (settings.on_change == ChangeMode::none) return exec_program(settings, servers, cache);
+  if (settings.change_mode == ChangeMode::none) return exec_program(settings, servers, cache);
   // With --restart, only a content with which the program has run is saved. Otherwise, each one is.
-  const bool can_roll_back = settings.on_change == ChangeMode::restart;
+  const bool can_roll_back = settings.change_mode == ChangeMode::restart;
   const DiskCache good_cache = can_roll_back ? cache.last_good_cache() : DiskCache(), latest_cache = can_roll_back ? DiskCache() : cache;
   SignalQueue signals;
   const auto load_initial = [&] {
@@ -323,7 +323,7 @@ Result<int> run_program(const ProgramSettings& settings, ServerPool& servers, co
     log.error("cannot use the new configs; starting with the last good ones", {{"reason", variables.error()}});
   }
   FallbackTracker tracker(settings.selectors, good_cache, std::move(last_good));
-  tracker.submit(initial->configs, std::move(variables));
+  tracker.submit_candidate(initial->configs, std::move(variables));
   StatusReporter reporter(servers.options());
   ConfigWatcher watcher(servers, reporter, settings.selectors, latest_cache, *std::move(initial));
   return Supervisor(settings, signals, tracker, reporter).run(watcher);

@@ -22,9 +22,9 @@ struct ProgramSettings {
   std::vector<std::string> profiles;
   std::string variable_prefix;  // prefix of the variable names
   KeyOptions key_options{};
-  bool override_existing = false;                         // also replace variables that are already set
+  bool override_existing_env = false;                         // also replace variables that are already set
   std::chrono::milliseconds start_timeout{10'000};  // if no server answers
-  ChangeMode on_change = ChangeMode::none;
+  ChangeMode change_mode = ChangeMode::none;
   int change_signal = SIGHUP;                      // for ChangeMode::signal
   int stop_signal = SIGTERM;                       // for ChangeMode::restart
   std::chrono::milliseconds stop_timeout{30'000};  // before SIGKILL

@@ -34,10 +34,10 @@ ServerPool::ServerPool(ServerPoolOptions options, api_client::Failover::StaleCal
 
 Result<http::Client*> ServerPool::connection() {
   if (client_) return &*client_;
-  TRY(http::Client created, http::Client::create({.url = options_.urls[failover_.current_server(options_.urls.size())],
+  TRY(http::Client created, http::Client::create({.url = options_.urls[failover_.current_server_index(options_.urls.size())],
                                              .token_provider = options_.token_source,
                                              .ca_file = options_.ca_file,
-                                             .cert_file = options_.cert_file,
+                                             .certificate_file = options_.cert_file,
                                              .key_file = options_.key_file,
                                              .timeout = options_.timeout,
                                              .headers = options_.instance_headers}));

@@ -7,7 +7,7 @@
 
 #include "agent/config_set.h"
 #include "agent/errors.h"
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 
 namespace cc::agent {
 namespace {
@@ -15,7 +15,7 @@ namespace {
 constexpr std::chrono::milliseconds kMinResyncInterval{10}, kMaxResyncInterval = std::chrono::hours(24);
 
 // "nginx -s reload" runs in a shell, [nginx, -s, reload] without a shell.
-void read_command(YamlFields& fields, std::string_view name, Action& action) {
+void read_command(YamlFieldReader& fields, std::string_view name, Action& action) {
   if (!fields.has(name)) return;
   std::vector<std::string> args;
   fields.read(name, args);
@@ -31,15 +31,15 @@ Result<RenderMode> parse_render_mode(std::string_view text) {
   return fail(errors::AgentSettingNotFormat{.text = text});
 }
 
-void read_key_options(YamlFields& fields, KeyOptions& key_options) {
-  fields.parse<VariableStyle>("variable_style", key_options.variable_style, parse_variable_style);
+void read_key_options(YamlFieldReader& fields, KeyOptions& key_options) {
+  fields.read_with_parser<VariableStyle>("variable_style", key_options.variable_style, parse_variable_style);
   fields.read("keep_placeholders", key_options.keep_placeholders);
 }
 
-void read_content_settings(YamlFields& fields, ContentSettings& content) {
+void read_content_settings(YamlFieldReader& fields, ContentSettings& content) {
   fields.read("config", content.selectors);
   fields.read("configs", content.selectors);
-  fields.parse<RenderMode>("format", content.render_mode, parse_render_mode);
+  fields.read_with_parser<RenderMode>("format", content.render_mode, parse_render_mode);
   fields.read("template", content.template_file);
   read_key_options(fields, content.key_options);
   if (fields.has("template")) content.render_mode = RenderMode::from_template;
@@ -55,24 +55,24 @@ Result<> validate_content_settings(const ContentSettings& content) {
 }
 
 // Makes an error of `read_item` one of its mapping.
-YamlFields::ReadCallback make_item_reader(std::function<Result<>(YamlFields&)> read_item) {
-  return [read_item = std::move(read_item)](YamlFields& fields) {
+YamlFieldReader::ReadCallback make_item_reader(std::function<Result<>(YamlFieldReader&)> read_item) {
+  return [read_item = std::move(read_item)](YamlFieldReader& fields) {
     if (const auto done = read_item(fields); !done) fields.add_error(done.error());
   };
 }
 
-Result<> add_file_settings(YamlFields& fields, std::vector<FileSettings>& files) {
+Result<> add_file_settings(YamlFieldReader& fields, std::vector<FileSettings>& files) {
   FileSettings& file = files.emplace_back();
   fields.read("path", file.path);
   read_content_settings(fields, file);
-  fields.parse<decltype(FilePermissions::mode)>("mode", file.permissions.mode, parse_mode);
-  fields.parse<FilePermissions>("owner", file.permissions, [&](std::string_view text) -> Result<FilePermissions> {
-    TRYV(parse_owner(text, file.permissions));
+  fields.read_with_parser<decltype(FilePermissions::mode)>("mode", file.permissions.mode, parse_file_mode);
+  fields.read_with_parser<FilePermissions>("owner", file.permissions, [&](std::string_view text) -> Result<FilePermissions> {
+    TRYV(parse_file_owner(text, file.permissions));
     return file.permissions;
   });
   read_command(fields, "check", file.check_action);
   read_command(fields, "command", file.on_change);
-  fields.parse<int>("signal", file.on_change.signal, parse_signal);
+  fields.read_with_parser<int>("signal", file.on_change.signal, parse_signal);
   fields.read("pid_file", file.on_change.pid_file);
   fields.read("process", file.on_change.process_name);
   fields.read("url", file.on_change.url);
@@ -82,8 +82,8 @@ Result<> add_file_settings(YamlFields& fields, std::vector<FileSettings>& files)
 }
 
 // Each is a config key or prefix, or a mapping with a key and its content.
-void read_object_files(YamlFields& object, std::vector<ObjectFileSettings>& files) {
-  const auto mapping = [&](YamlFields& fields) -> Result<> {
+void read_object_files(YamlFieldReader& object, std::vector<ObjectFileSettings>& files) {
+  const auto mapping = [&](YamlFieldReader& fields) -> Result<> {
     ObjectFileSettings& file = files.emplace_back();
     fields.read("key", file.key);
     read_content_settings(fields, file);
@@ -97,7 +97,7 @@ void read_object_files(YamlFields& object, std::vector<ObjectFileSettings>& file
   });
 }
 
-Result<> add_object_settings(YamlFields& fields, std::vector<ObjectSettings>& objects) {
+Result<> add_object_settings(YamlFieldReader& fields, std::vector<ObjectSettings>& objects) {
   ObjectSettings& object = objects.emplace_back();
   std::string config_map, secret;
   std::vector<std::string> workloads;
@@ -121,13 +121,13 @@ Result<> add_object_settings(YamlFields& fields, std::vector<ObjectSettings>& ob
   for (const std::string& name : object.variable_selectors)
     TRYV(validate_selector(name));
   for (const std::string& text : workloads) {
-    TRY(ResourceRef workload, parse_workload(text));
+    TRY(ResourceRef workload, parse_workload_ref(text));
     object.restart_workloads.push_back(std::move(workload));
   }
   return {};
 }
 
-void read_agent_settings(YamlFields& root, AgentSettings& settings) {
+void read_agent_settings(YamlFieldReader& root, AgentSettings& settings) {
   root.read("servers", settings.servers);
   root.read("ca_file", settings.ca_file);
   root.read("cert_file", settings.cert_file);
@@ -141,8 +141,8 @@ void read_agent_settings(YamlFields& root, AgentSettings& settings) {
   if (settings.resync_interval < kMinResyncInterval || settings.resync_interval > kMaxResyncInterval)
     root.add_error("resync_interval", errors::AgentIntervalInvalid{});
   root.read("profiles", settings.profiles);
-  root.read_list("files", make_item_reader([&](YamlFields& item) { return add_file_settings(item, settings.files); }));
-  root.read_list("objects", make_item_reader([&](YamlFields& item) { return add_object_settings(item, settings.objects); }));
+  root.read_list("files", make_item_reader([&](YamlFieldReader& item) { return add_file_settings(item, settings.files); }));
+  root.read_list("objects", make_item_reader([&](YamlFieldReader& item) { return add_object_settings(item, settings.objects); }));
   if (settings.files.empty() && settings.objects.empty()) root.add_error(errors::AgentFilesMissing{});
 }
 
@@ -183,9 +183,9 @@ Result<> validate_last_path_unique(const std::vector<FileSettings>& files) {
 
 Result<AgentSettings> parse_agent_settings(const std::string& text, const std::string& file_name) {
   AgentSettings settings;
-  YamlErrors yaml_errors(file_name);
-  TRYV(YamlFields::read_document(text, yaml_errors, {.allow_empty = true},
-                             [&](YamlFields& root) { read_agent_settings(root, settings); }));
+  YamlErrorCollector yaml_errors(file_name);
+  TRYV(YamlFieldReader::read_document(text, yaml_errors, {.allow_empty = true},
+                             [&](YamlFieldReader& root) { read_agent_settings(root, settings); }));
   TRYV(yaml_errors.to_result());
   return settings;
 }

@@ -44,7 +44,7 @@ files:
               ElementsAre("prod/base/default/", "prod/shop/default/application.yaml", "prod/shop/default/nginx.conf"));
   const FileSettings& nginx = settings->files[0];
   EXPECT_EQ(nginx.permissions.mode, 0640u);
-  EXPECT_EQ(nginx.permissions.user, 0u);
+  EXPECT_EQ(nginx.permissions.uid, 0u);
   EXPECT_THAT(nginx.check_action.command, ElementsAre("/bin/sh", "-c", "nginx -t -c \"$CONFIG_CENTER_FILE\""));
   EXPECT_THAT(nginx.on_change.command, ElementsAre("nginx", "-s", "reload"));
   EXPECT_EQ(settings->files[1].render_mode, RenderMode::env);

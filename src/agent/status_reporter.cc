@@ -31,9 +31,9 @@ ServerPoolOptions with_report_timeout(ServerPoolOptions options) {
   return options;
 }
 
-ReportedState to_report_state(ApplyState state) {
-  if (state == ApplyState::applying) return ReportedState::applying;
-  return state == ApplyState::applied ? ReportedState::applied : ReportedState::refused;
+ReportedApplyState to_report_state(ApplyState state) {
+  if (state == ApplyState::applying) return ReportedApplyState::applying;
+  return state == ApplyState::applied ? ReportedApplyState::applied : ReportedApplyState::refused;
 }
 
 // The node would cut the end, where the output of a command usually has the error.
@@ -59,8 +59,8 @@ StatusReporter::~StatusReporter() {
   {
     std::unique_lock lock(mutex_);
     is_closing_ = true;
-    changed_.notify_all();
-    changed_.wait_for(lock, kReportTimeout, [this] { return is_stopped_ || !has_unsent_result(); });
+    state_changed_.notify_all();
+    state_changed_.wait_for(lock, kReportTimeout, [this] { return is_stopped_ || !has_unsent_result(); });
   }
   servers_.interrupt();
   thread_.join();
@@ -69,27 +69,27 @@ StatusReporter::~StatusReporter() {
 void StatusReporter::report(const std::vector<ConfigReport>& reports) {
   const SteadyTime now = steady_now();
   const std::scoped_lock lock(mutex_);
-  std::map<std::string, Entry> next;
+  std::map<std::string, QueuedReport> next;
   for (const ConfigReport& item : reports) {
-    const auto known = entries_.find(item.address);
-    const Entry fresh{.report = item, .due_at = item.state == ApplyState::applying ? now + kApplyingReportDelay : now};
-    next.emplace(item.address, known != entries_.end() && known->second.report == item ? known->second : fresh);
+    const auto known = reports_by_address_.find(item.address);
+    const QueuedReport fresh{.report = item, .due_at = item.state == ApplyState::applying ? now + kApplyingReportDelay : now};
+    next.emplace(item.address, known != reports_by_address_.end() && known->second.report == item ? known->second : fresh);
   }
-  entries_ = std::move(next);
-  changed_.notify_all();
+  reports_by_address_ = std::move(next);
+  state_changed_.notify_all();
 }
 
 void StatusReporter::resend_all() {
   const SteadyTime soon = steady_now() + kResendDelay;
   const std::scoped_lock lock(mutex_);
-  for (auto& [address, entry] : entries_)
+  for (auto& [address, entry] : reports_by_address_)
     entry.due_at = std::min(entry.due_at, soon);
-  changed_.notify_all();
+  state_changed_.notify_all();
 }
 
 // requires: the mutex is locked
 bool StatusReporter::has_unsent_result() const {
-  return std::ranges::any_of(entries_, [](const auto& item) {
+  return std::ranges::any_of(reports_by_address_, [](const auto& item) {
     return !item.second.is_sent && item.second.report.state != ApplyState::applying;
   });
 }
@@ -98,7 +98,7 @@ bool StatusReporter::has_unsent_result() const {
 std::vector<ConfigReport> StatusReporter::take_due_reports() {
   const SteadyTime now = steady_now();
   std::vector<ConfigReport> due;
-  for (auto& [address, entry] : entries_) {
+  for (auto& [address, entry] : reports_by_address_) {
     const bool is_applying = entry.report.state == ApplyState::applying;
     if (is_closing_ ? entry.is_sent || is_applying : std::max(entry.due_at, retry_at_) > now) continue;
     entry.due_at = now + (is_applying ? kApplyingResendInterval : kResultResendInterval);
@@ -133,9 +133,9 @@ void StatusReporter::run() {
     const std::vector<ConfigReport> due = take_due_reports();
     if (due.empty() && !is_last) {
       SteadyTime next = steady_now() + kResultResendInterval;
-      for (const auto& [address, entry] : entries_)
+      for (const auto& [address, entry] : reports_by_address_)
         next = std::min(next, entry.due_at);
-      changed_.wait_until(lock, std::max(next, retry_at_));
+      state_changed_.wait_until(lock, std::max(next, retry_at_));
       continue;
     }
     lock.unlock();
@@ -147,13 +147,13 @@ void StatusReporter::run() {
     lock.lock();
     if (should_retry) retry_at_ = steady_now() + kReportRetryDelay + servers_.retry_after();
     for (const ConfigReport& item : due) {
-      const auto entry = entries_.find(item.address);
-      if (entry == entries_.end() || entry->second.report != item) continue;
+      const auto entry = reports_by_address_.find(item.address);
+      if (entry == reports_by_address_.end() || entry->second.report != item) continue;
       if (should_retry) entry->second.due_at = retry_at_;
       entry->second.is_sent |= !should_retry;
     }
     is_stopped_ = is_last;
-    changed_.notify_all();
+    state_changed_.notify_all();
   }
 }
 

@@ -30,7 +30,7 @@ class StatusReporter {
   void resend_all();
 
  private:
-  struct Entry {
+  struct QueuedReport {
     ConfigReport report;
     SteadyTime due_at{};
     bool is_sent = false;
@@ -43,10 +43,10 @@ class StatusReporter {
 
   ServerPool servers_;
   std::mutex mutex_;  // protects the next four
-  std::map<std::string, Entry> entries_;
+  std::map<std::string, QueuedReport> reports_by_address_;
   SteadyTime retry_at_{};
   bool is_closing_ = false, is_stopped_ = false;
-  std::condition_variable changed_;
+  std::condition_variable state_changed_;
   std::thread thread_;
 };
 

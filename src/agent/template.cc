@@ -63,9 +63,9 @@ data to_mustache_data(const json::value& value) {
 }
 
 // Converts keys to nested maps and lists. A mark before each value keeps the notation of numbers.
-Result<data> build_data_tree(const FlatKeys& keys) {
-  FlatKeys marked = keys;
-  for (FlatKey& entry : marked)
+Result<data> build_data_tree(const FlatKeyValues& keys) {
+  FlatKeyValues marked = keys;
+  for (FlatKeyValue& entry : marked)
     entry.value.insert(0, 1, '=');
   boost::system::error_code error;
   const json::value root = json::parse(to_nested_json(marked), error, {}, {.max_depth = kMaxNestingDepth});
@@ -75,7 +75,7 @@ Result<data> build_data_tree(const FlatKeys& keys) {
 
 class TemplateContext final : public mustache::basic_context<std::string> {
  public:
-  TemplateContext(const FlatKeys& keys, const std::map<std::string, std::string_view>& contents, data tree)
+  TemplateContext(const FlatKeyValues& keys, const std::map<std::string, std::string_view>& contents, data tree)
       : keys_(keys), tree_(std::move(tree)) {
     for (const auto& [key, value, type] : keys)
       by_full_name_.emplace(key, value);
@@ -162,7 +162,7 @@ class TemplateContext final : public mustache::basic_context<std::string> {
     return cached.get();
   }
 
-  const FlatKeys& keys_;
+  const FlatKeyValues& keys_;
   const data tree_;
   const data false_{false};
   std::map<std::string, data, std::less<>> by_full_name_;
@@ -184,8 +184,8 @@ Error template_syntax_error(std::string message, std::string_view text) {
 
 }  // namespace
 
-Result<std::string> render_template(std::string_view text, const FlatKeys& keys,
-                                    const std::map<std::string, std::string_view>& contents) {
+Result<std::string> render_template(std::string_view text, const FlatKeyValues& keys,
+                                    const std::map<std::string, std::string_view>& config_contents) {
   const std::string marked = mark_sections(text);
   // The library throws for some invalid templates, such as one that ends in "{{".
   try {
@@ -193,7 +193,7 @@ Result<std::string> render_template(std::string_view text, const FlatKeys& keys,
     if (!parsed.is_valid()) return fail(template_syntax_error(parsed.error_message(), marked));
     parsed.set_custom_escape([](const std::string& value) { return value; });
     TRY(data tree, build_data_tree(keys));
-    TemplateContext context(keys, contents, std::move(tree));
+    TemplateContext context(keys, config_contents, std::move(tree));
     std::string out = parsed.render(context);
     TRYV(context.to_result());
     return out;

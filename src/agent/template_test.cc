@@ -11,7 +11,7 @@ namespace {
 using ::testing::AllOf;
 using ::testing::HasSubstr;
 
-const FlatKeys kShop = {{"server.port", "8080"},    {"server.name", "a & b"}, {"ratio", "1.50"},
+const FlatKeyValues kShop = {{"server.port", "8080"},    {"server.name", "a & b"}, {"ratio", "1.50"},
                         {"hosts[0]", "one"},        {"hosts[1]", "two"},      {"nodes[0].host", "n1"},
                         {"nodes[0].port", "1"},     {"nodes[1].host", "n2"},  {"nodes[1].port", "2"},
                         {"debug", "false"},         {"cache", "true"},        {"logging.level.root", "info"},

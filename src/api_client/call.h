@@ -40,9 +40,9 @@ Result<ParsedResponse<Response>> parse_response(const contract::Operation<Reques
 }
 
 template <class Request, class Response>
-Result<ParsedResponse<Response>> call(http::Client& server, const contract::Operation<Request, Response>& operation,
+Result<ParsedResponse<Response>> call(http::Client& client, const contract::Operation<Request, Response>& operation,
                                 const std::type_identity_t<Request>& request) {
-  TRY(const http::ClientResponse response, server.send(make_request(operation, request)));
+  TRY(const http::ClientResponse response, client.send(make_request(operation, request)));
   return parse_response(operation, response);
 }
 

@@ -24,7 +24,7 @@ std::optional<Revision> response_revision(const http::ClientResponse& response) 
   return revision ? std::optional<Revision>(*revision) : std::nullopt;
 }
 
-Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_count, const Connection& connection) {
+Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_count, const ConnectionCallbacks& connection) {
   const std::size_t max_attempts = server_count == 1 && kind != RequestKind::write ? kSingleEndpointAttempts : server_count;
   std::optional<http::ClientResponse> stale;
   std::size_t stale_server = 0;
@@ -52,7 +52,7 @@ Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_cou
       return response;
     } else if (!stale || response_revision(*response) > response_revision(*stale)) {
       stale = *std::move(response);
-      stale_server = current_server(server_count);
+      stale_server = current_server_index(server_count);
       if (now_() < next_search_at_) break;
     }
     if (attempt >= (stale ? max_attempts : server_count)) break;
@@ -62,9 +62,9 @@ Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_cou
     switch_server(connection);
     return *std::move(failure);
   }
-  if (current_server(server_count) != stale_server) {
+  if (current_server_index(server_count) != stale_server) {
     connection.close();
-    current_server_ = stale_server;
+    current_server_index_ = stale_server;
   }
   if (now_() >= next_search_at_) next_search_at_ = now_() + kSearchInterval;
   if (stale->status < 400) retry_at_ = {};
@@ -72,9 +72,9 @@ Failover::ResponseResult Failover::send(RequestKind kind, std::size_t server_cou
   return *std::move(stale);
 }
 
-void Failover::switch_server(const Connection& connection) {
+void Failover::switch_server(const ConnectionCallbacks& connection) {
   connection.close();
-  ++current_server_;
+  ++current_server_index_;
 }
 
 std::chrono::milliseconds Failover::retry_after() const {

@@ -29,8 +29,8 @@ class Failover {
     long_poll,  // it is returned, and the next request goes to another server
     write,     // it is returned
   };
-  struct Connection {
-    // Sends the request to the server current_server(). `has_fallback`: there is a stale response, so do not wait long.
+  struct ConnectionCallbacks {
+    // Sends the request to the server current_server_index(). `has_fallback`: there is a stale response, so do not wait long.
     std::function<ResponseResult(bool has_fallback)> send;
     std::function<void()> close;
     std::function<bool(const ResponseResult&)> should_fail_over;  // whether another server may do better
@@ -39,24 +39,24 @@ class Failover {
   // a current response is not told of the first seconds: all nodes can be stale while a large change is on its way.
   using StaleCallback = std::function<void(bool all_stale)>;
 
-  Failover(std::size_t first_server, StaleCallback on_stale, std::function<SteadyTime()> now = steady_now)
-      : current_server_(first_server), on_stale_(std::move(on_stale)), now_(std::move(now)) {}
+  Failover(std::size_t first_server_index, StaleCallback on_stale, std::function<SteadyTime()> now = steady_now)
+      : current_server_index_(first_server_index), on_stale_(std::move(on_stale)), now_(std::move(now)) {}
 
   // Tries each of the `server_count` once, and returns the first response that is current. Otherwise it returns the stale
   // one with the highest revision, or else the last failure, preferably one with a response.
-  ResponseResult send(RequestKind kind, std::size_t server_count, const Connection& connection);
+  ResponseResult send(RequestKind kind, std::size_t server_count, const ConnectionCallbacks& connection);
 
-  std::size_t current_server(std::size_t server_count) const { return current_server_ % server_count; }
+  std::size_t current_server_index(std::size_t server_count) const { return current_server_index_ % server_count; }
   // What is left of Retry-After, if the last request has failed. At most a minute.
   std::chrono::milliseconds retry_after() const;
 
  private:
-  void switch_server(const Connection& connection);
+  void switch_server(const ConnectionCallbacks& connection);
   void record_fresh_response();
   void record_stale_response(std::size_t max_attempts);
   void record_retry_after(const http::ClientResponse& response);
 
-  std::size_t current_server_;
+  std::size_t current_server_index_;
   StaleCallback on_stale_;
   std::function<SteadyTime()> now_;
   SteadyTime retry_at_{};

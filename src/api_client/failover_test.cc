@@ -28,7 +28,7 @@ class FailoverTest : public testing::Test {
   std::string send_request(Kind kind = Kind::read) {
     const auto node_response = [&](bool) {
       ++requests;
-      return nodes[single_endpoint ? closed % nodes.size() : failover.current_server(nodes.size())];
+      return nodes[single_endpoint ? closed % nodes.size() : failover.current_server_index(nodes.size())];
     };
     const auto response =
         failover.send(kind, single_endpoint ? 1 : nodes.size(),

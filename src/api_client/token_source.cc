@@ -35,7 +35,7 @@ boost::json::value token_claim(std::string_view token, std::string_view name) {
 
 bool is_same_server(std::string_view left, std::string_view right) {
   const auto a = http::parse_server_url(left), b = http::parse_server_url(right);
-  return a && b && a->tls == b->tls && equals_ignore_case(a->authority(), b->authority()) && a->path == b->path;
+  return a && b && a->use_tls == b->use_tls && equals_ignore_case(a->authority(), b->authority()) && a->base_path == b->base_path;
 }
 
 // Does not depend on the clock of this machine.
@@ -84,26 +84,26 @@ class GitHubTokenCache {
 
 }  // namespace
 
-Result<> validate_token_audience(std::string_view token, std::span<const std::string> servers) {
+Result<> validate_token_audience(std::string_view token, std::span<const std::string> server_urls) {
   const boost::json::value claim = token_claim(token, "aud");
   if (claim.is_null()) return {};
   std::vector<std::string> audiences;
   for (const boost::json::value& entry : claim.is_array() ? claim.get_array() : boost::json::array(1, claim)) {
     const std::string& audience = audiences.emplace_back(entry.is_string() ? entry.get_string().c_str() : "");
     if (audience.starts_with("config-center") ||
-        std::ranges::any_of(servers, [&](const std::string& server) { return is_same_server(audience, server); }))
+        std::ranges::any_of(server_urls, [&](const std::string& server) { return is_same_server(audience, server); }))
       return {};
     audiences.back() = escape_unprintable(audience, 200);
   }
-  return fail(errors::TokenForOtherAudience{.audiences = audiences, .servers = servers});
+  return fail(errors::TokenForOtherAudience{.audiences = audiences, .servers = server_urls});
 }
 
-TokenSource make_file_token_source(Path file, std::vector<std::string> servers) {
-  return [file = std::move(file), servers = std::move(servers)]() -> Result<std::string> {
+TokenSource make_file_token_source(Path file, std::vector<std::string> server_urls) {
+  return [file = std::move(file), server_urls = std::move(server_urls)]() -> Result<std::string> {
     const auto text = read_file(file);
     if (!text) return fail(Code::invalid_argument, text.error());  // not_found would look like a missing config
     const std::string_view token = trim(*text);
-    TRYV(validate_token_audience(token, servers));
+    TRYV(validate_token_audience(token, server_urls));
     return std::string(token);
   };
 }

@@ -20,13 +20,13 @@
 
 namespace cc {
 
-[[noreturn]] void log_and_abort(std::source_location location, const char* condition, const char* names,
+[[noreturn]] void log_and_abort(std::source_location location, const char* condition, const char* value_names,
                                     std::initializer_list<std::string> values);
 
 template <typename... Values>
 [[noreturn, gnu::cold, gnu::noinline]] void check_failed(std::source_location location, const char* condition,
-                                                         const char* names, const Values&... values) {
-  log_and_abort(location, condition, names, {fmt::format("{}", values)...});
+                                                         const char* value_names, const Values&... values) {
+  log_and_abort(location, condition, value_names, {fmt::format("{}", values)...});
 }
 
 }  // namespace cc

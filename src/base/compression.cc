@@ -21,19 +21,19 @@ using ZstdDecompressor = std::unique_ptr<ZSTD_DCtx, decltype([](ZSTD_DCtx* conte
 
 }  // namespace
 
-std::string zstd_compress(std::string_view bytes, std::string_view prefix) {
+std::string zstd_compress(std::string_view bytes, std::string_view dictionary) {
   // To make a context takes longer than to compress a small content.
   thread_local ZstdCompressor context;
   if (!context) context.reset(ZSTD_createCCtx());
   if (!context) throw std::bad_alloc();
   ZSTD_CCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kZstdFastLevel);
-  if (prefix.size() > kLongPrefixBytes) {
-    const int window_log = static_cast<int>(std::bit_width(prefix.size() + bytes.size()));
+  if (dictionary.size() > kLongPrefixBytes) {
+    const int window_log = static_cast<int>(std::bit_width(dictionary.size() + bytes.size()));
     ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, std::clamp(window_log, kMinWindowLog, kMaxWindowLog));
     ZSTD_CCtx_setParameter(context.get(), ZSTD_c_enableLongDistanceMatching, 1);
   }
-  if (!prefix.empty()) ZSTD_CCtx_refPrefix(context.get(), prefix.data(), prefix.size());
+  if (!dictionary.empty()) ZSTD_CCtx_refPrefix(context.get(), dictionary.data(), dictionary.size());
 
   std::string frame;
   std::size_t size = 0;
@@ -47,7 +47,7 @@ std::string zstd_compress(std::string_view bytes, std::string_view prefix) {
   return frame;
 }
 
-std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t max_bytes, std::string_view prefix) {
+std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t max_bytes, std::string_view dictionary) {
   const unsigned long long size = ZSTD_getFrameContentSize(frame.data(), frame.size());
   if (size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR || size > max_bytes) return std::nullopt;
   if (ZSTD_findFrameCompressedSize(frame.data(), frame.size()) != frame.size()) return std::nullopt;
@@ -56,7 +56,7 @@ std::optional<std::string> zstd_decompress(std::string_view frame, std::size_t m
   if (!context) context.reset(ZSTD_createDCtx());
   if (!context) throw std::bad_alloc();
   ZSTD_DCtx_reset(context.get(), ZSTD_reset_session_and_parameters);
-  if (!prefix.empty() && ZSTD_isError(ZSTD_DCtx_refPrefix(context.get(), prefix.data(), prefix.size())) != 0)
+  if (!dictionary.empty() && ZSTD_isError(ZSTD_DCtx_refPrefix(context.get(), dictionary.data(), dictionary.size())) != 0)
     throw std::bad_alloc();
 
   std::string bytes(size, '\0');

@@ -27,11 +27,11 @@ class CounterMap {
     counts_.erase(name);
   }
 
-  // Adds the counters to `counts`.
-  void merge_into(std::map<std::string, std::uint64_t>& counts) const {
+  // Adds the counters to `totals`.
+  void merge_into(std::map<std::string, std::uint64_t>& totals) const {
     const std::lock_guard lock(mutex_);
     for (const auto& [name, count] : counts_)
-      counts[name] += count.load(std::memory_order_relaxed);
+      totals[name] += count.load(std::memory_order_relaxed);
   }
 
  private:

@@ -184,8 +184,8 @@ Error decode_untrusted_error(Code code, const boost::json::value& message, const
 }  // namespace
 
 Error::Error() noexcept = default;
-Error::Error(Code error_code, std::string error_message, std::string details_json) noexcept
-    : code(error_code), message(std::move(error_message)), details(std::move(details_json)) {}
+Error::Error(Code error_code, std::string error_message, std::string error_details_json) noexcept
+    : code(error_code), message(std::move(error_message)), details_json(std::move(error_details_json)) {}
 Error::Error(const Error& other) = default;
 Error::Error(Error&& other) noexcept = default;
 Error& Error::operator=(const Error& other) = default;
@@ -245,7 +245,7 @@ Error restore_error(Code code, std::string_view reason, boost::json::object valu
   return error;
 }
 
-boost::json::object parse_object_or_empty(std::string_view text) {
+boost::json::object parse_json_object_or_empty(std::string_view text) {
   if (text.empty()) return {};
   boost::system::error_code parse_error;
   boost::json::value value = boost::json::parse(text, parse_error);
@@ -258,7 +258,7 @@ boost::json::object error_to_json(const Error& error) {
     out["reason"] = error.reason;
     out["values"] = error.values;
   }
-  if (boost::json::object details = error_details(error); !details.empty()) out["details"] = std::move(details);
+  if (boost::json::object details = parse_error_details(error); !details.empty()) out["details"] = std::move(details);
   return out;
 }
 
@@ -267,14 +267,14 @@ std::optional<Error> error_from_json(const boost::json::value& json) {
   if (!code.is_string() || !message.is_string()) return std::nullopt;
   Error error = decode_untrusted_error(parse_error_code(code.get_string()), message, json);
   if (const boost::json::value& details = member_or_null(json, "details"); !details.is_null())
-    error.details = boost::json::serialize(details);
+    error.details_json = boost::json::serialize(details);
   return error;
 }
 
 boost::json::object error_to_problem_json(const Error& error) {
   boost::json::object problem{{"message", error.message}};
   if (!error.reason.empty()) problem["sentence"] = ErrorValue(error).json();
-  for (const auto& member : error_details(error))
+  for (const auto& member : parse_error_details(error))
     problem[member.key()] = member.value();
   return problem;
 }

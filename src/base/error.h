@@ -62,7 +62,7 @@ struct LocalizedMessage {
 struct Error {
   // Defined in error.cc: if they were inline, each TRY would expand them. Only a failure pays for the call.
   Error() noexcept;
-  Error(Code error_code, std::string error_message, std::string details_json = {}) noexcept;
+  Error(Code error_code, std::string error_message, std::string error_details_json = {}) noexcept;
   Error(const Error& other);
   Error(Error&& other) noexcept;
   Error& operator=(const Error& other);
@@ -73,7 +73,7 @@ struct Error {
   // The sentence in English, for logs and for clients that do not know the reason: what failed, why, and what to do.
   // Change it only by with_context() and with_advice(), which keep the values in step.
   std::string message;
-  std::string details = {};  // for programs: a JSON object as text, or empty
+  std::string details_json = {};  // for programs: a JSON object as text, or empty
   bool replayed = false;     // the error of an earlier request with the same idempotency key
   // A name of the catalog, valid forever. Empty: there is only the message, e.g. of a library or of a newer server.
   std::string_view reason = {};

@@ -11,9 +11,9 @@
 namespace cc {
 
 // The members of a JSON object; none if the text is something else.
-boost::json::object parse_object_or_empty(std::string_view text);
-inline boost::json::object error_details(const Error& error) {
-  return parse_object_or_empty(error.details);
+boost::json::object parse_json_object_or_empty(std::string_view text);
+inline boost::json::object parse_error_details(const Error& error) {
+  return parse_json_object_or_empty(error.details_json);
 }
 
 // {"code","message","reason","values","details"}; the last three only if the error has them.

@@ -22,7 +22,7 @@ TEST(ErrorJson, KeepsAllPartsOfAnError) {
   const Error got = error_from_json(error_to_json(sent)).value();
   EXPECT_EQ(got.code, sent.code);
   EXPECT_EQ(got.message, sent.message);
-  EXPECT_EQ(got.details, sent.details);
+  EXPECT_EQ(got.details_json, sent.details_json);
   EXPECT_EQ(format_message(got, ErrorLanguage::chinese), "first；您是否想输入“x”？");
   EXPECT_EQ(error_from_problem_json(error_to_problem_json(sent)).values, sent.values);
 }

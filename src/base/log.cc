@@ -92,16 +92,16 @@ LogLevel log_level() noexcept {
 void set_log_format(LogFormat format) {
   g_format = format;
 }
-bool is_json_logging() {
+bool is_json_log_format() {
   static const bool terminal = ::isatty(STDERR_FILENO) == 1;
   const LogFormat format = g_format.load(std::memory_order_relaxed);
   return format == LogFormat::json || (format == LogFormat::automatic && !terminal);
 }
 
 void Logger::write(LogLevel level, std::string_view message, Fields fields) const {
-  if (!enabled(level)) return;
-  const std::string time = format_time(SystemClock{}.wall_time());
-  const std::string line = is_json_logging() ? format_json_line(time, level, module_, message, fields)
+  if (!is_enabled(level)) return;
+  const std::string time = format_timestamp(SystemClock{}.wall_time());
+  const std::string line = is_json_log_format() ? format_json_line(time, level, module_, message, fields)
                                          : format_text_line(time, level, module_, message, fields);
   sink().log(spdlog::level::info, spdlog::string_view_t(line));
 }

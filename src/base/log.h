@@ -24,7 +24,7 @@ Result<LogLevel> parse_log_level(std::string_view text);
 void set_log_level(LogLevel level);  // thread-safe; also at run time (SIGHUP)
 LogLevel log_level() noexcept;
 void set_log_format(LogFormat format);  // once, at start
-bool is_json_logging();
+bool is_json_log_format();
 
 struct LogField {
   LogField(std::string_view field_name, std::string_view field_value) : name(field_name), value(std::string(field_value)) {}
@@ -48,7 +48,7 @@ class Logger {
   void info(std::string_view message, Fields fields = {}) const { write(LogLevel::info, message, fields); }
   void warn(std::string_view message, Fields fields = {}) const { write(LogLevel::warn, message, fields); }
   void error(std::string_view message, Fields fields = {}) const { write(LogLevel::error, message, fields); }
-  bool enabled(LogLevel level) const noexcept { return level >= log_level(); }
+  bool is_enabled(LogLevel level) const noexcept { return level >= log_level(); }
 
  private:
   void write(LogLevel level, std::string_view message, Fields fields) const;

@@ -23,72 +23,72 @@ class LruCache {
 
   // Null if there is none. Valid until the next put().
   Value* find(std::string_view key) {
-    const auto it = by_key_.find(key);
-    if (it == by_key_.end()) return nullptr;
+    const auto it = entries_by_key_.find(key);
+    if (it == entries_by_key_.end()) return nullptr;
     Entries& entries = it->second->partition->second.entries;
     entries.splice(entries.begin(), entries, it->second);
     return &it->second->value;
   }
 
-  // `bytes`: the size of the value. It is not stored if it is larger than the cache, or if it is larger than half of it
+  // `size_bytes`: the size of the value. It is not stored if it is larger than the cache, or if it is larger than half of it
   // and needs the room of other owners.
-  void put(std::string_view key, Value value, std::size_t bytes, std::string_view owner = {}) {
-    if (const auto existing = by_key_.find(key); existing != by_key_.end()) remove(existing->second);
-    if (bytes > max_bytes_) return;
-    while (bytes_ + bytes > max_bytes_) {
+  void put(std::string_view key, Value value, std::size_t size_bytes, std::string_view owner = {}) {
+    if (const auto existing = entries_by_key_.find(key); existing != entries_by_key_.end()) remove(existing->second);
+    if (size_bytes > max_bytes_) return;
+    while (used_bytes_ + size_bytes > max_bytes_) {
       const auto owner_partition = partitions_.find(owner);
-      if (owner_partition == partitions_.end() && bytes > max_bytes_ / 2) return;
-      const auto [largest, largest_owner] = *by_size_.rbegin();
-      const auto victim = owner_partition != partitions_.end() && owner_partition->second.bytes + bytes >= largest ? owner_partition : partitions_.find(largest_owner);
+      if (owner_partition == partitions_.end() && size_bytes > max_bytes_ / 2) return;
+      const auto [largest_bytes, largest_owner] = *owners_by_size_.rbegin();
+      const auto victim = owner_partition != partitions_.end() && owner_partition->second.used_bytes + size_bytes >= largest_bytes ? owner_partition : partitions_.find(largest_owner);
       remove(std::prev(victim->second.entries.end()));
     }
     const auto partition = partitions_.try_emplace(std::string(owner)).first;
     Entries& entries = partition->second.entries;
-    entries.push_front({.key = std::string(key), .value = std::move(value), .bytes = bytes, .partition = partition});
-    by_key_.emplace(entries.front().key, entries.begin());
-    resize(partition, partition->second.bytes + bytes);
+    entries.push_front({.key = std::string(key), .value = std::move(value), .size_bytes = size_bytes, .partition = partition});
+    entries_by_key_.emplace(entries.front().key, entries.begin());
+    set_partition_size(partition, partition->second.used_bytes + size_bytes);
   }
 
-  std::size_t bytes() const { return bytes_; }
+  std::size_t used_bytes() const { return used_bytes_; }
 
  private:
   struct Entry;
   using Entries = std::list<Entry>;
   struct Partition {
     Entries entries;  // most recently used first
-    std::size_t bytes = 0;
+    std::size_t used_bytes = 0;
   };
   using Partitions = std::map<std::string, Partition, std::less<>>;  // by owner; none is empty
   struct Entry {
     std::string key;
     Value value;
-    std::size_t bytes;
+    std::size_t size_bytes;
     typename Partitions::iterator partition;
   };
 
   void remove(typename Entries::iterator entry) {
     const auto partition = entry->partition;
-    const std::size_t remaining_bytes = partition->second.bytes - entry->bytes;
-    by_key_.erase(entry->key);
+    const std::size_t remaining_bytes = partition->second.used_bytes - entry->size_bytes;
+    entries_by_key_.erase(entry->key);
     partition->second.entries.erase(entry);
-    resize(partition, remaining_bytes);
+    set_partition_size(partition, remaining_bytes);
   }
 
-  void resize(typename Partitions::iterator partition, std::size_t bytes) {
-    by_size_.erase({partition->second.bytes, partition->first});
-    bytes_ = bytes_ - partition->second.bytes + bytes;
-    partition->second.bytes = bytes;
+  void set_partition_size(typename Partitions::iterator partition, std::size_t size_bytes) {
+    owners_by_size_.erase({partition->second.used_bytes, partition->first});
+    used_bytes_ = used_bytes_ - partition->second.used_bytes + size_bytes;
+    partition->second.used_bytes = size_bytes;
     if (partition->second.entries.empty()) {
       partitions_.erase(partition);
     } else {
-      by_size_.emplace(bytes, partition->first);
+      owners_by_size_.emplace(size_bytes, partition->first);
     }
   }
 
-  std::size_t max_bytes_, bytes_ = 0;
+  std::size_t max_bytes_, used_bytes_ = 0;
   Partitions partitions_;
-  std::set<std::pair<std::size_t, std::string_view>> by_size_;               // of partitions_
-  std::unordered_map<std::string_view, typename Entries::iterator> by_key_;  // points into the entries
+  std::set<std::pair<std::size_t, std::string_view>> owners_by_size_;               // of partitions_
+  std::unordered_map<std::string_view, typename Entries::iterator> entries_by_key_;  // points into the entries
 };
 
 }  // namespace cc

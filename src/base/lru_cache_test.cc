@@ -14,7 +14,7 @@ TEST(LruCache, RemovesTheLeastRecentlyUsedEntry) {
   cache.put("d", 4, 10);
   EXPECT_EQ(cache.find("b"), nullptr);
   EXPECT_EQ(*cache.find("a"), 1);
-  EXPECT_EQ(cache.bytes(), 30U);
+  EXPECT_EQ(cache.used_bytes(), 30U);
   cache.put("a", 5, 30);
   EXPECT_EQ(*cache.find("a"), 5);
   EXPECT_EQ(cache.find("d"), nullptr);
@@ -25,7 +25,7 @@ TEST(LruCache, OneOwnerDoesNotReplaceTheValuesOfAnother) {
   cache.put("kept", 1, 10, "ann");
   for (const std::size_t bytes : {30U, 40U, 50U, 95U, 30U, 90U, 10U}) {
     cache.put(std::to_string(bytes), 2, bytes, "bob");
-    EXPECT_LE(cache.bytes(), 100U);
+    EXPECT_LE(cache.used_bytes(), 100U);
   }
   cache.put("large", 2, 80, "bob");
   cache.put("new", 3, 10, "cay");
@@ -38,7 +38,7 @@ TEST(LruCache, IgnoresEntriesLargerThanItsCapacity) {
   cache.put("a", 1, 10);
   cache.put("a", 2, 31);
   EXPECT_EQ(cache.find("a"), nullptr) << "the old value is gone, too";
-  EXPECT_EQ(cache.bytes(), 0U);
+  EXPECT_EQ(cache.used_bytes(), 0U);
 }
 
 }  // namespace

@@ -20,8 +20,8 @@ using Result = std::expected<T, Error>;
   return std::unexpected<Error>(std::move(error));
 }
 // With details for programs: a JSON object as text.
-[[nodiscard]] inline std::unexpected<Error> fail(Error error, std::string details) {
-  error.details = std::move(details);
+[[nodiscard]] inline std::unexpected<Error> fail(Error error, std::string details_json) {
+  error.details_json = std::move(details_json);
   return std::unexpected<Error>(std::move(error));
 }
 // With another code than that of its reason.
@@ -31,8 +31,8 @@ using Result = std::expected<T, Error>;
 }
 // Without a reason: for a text that is finished already, because the command line has translated it or a library has
 // written it, and for Code::internal.
-[[nodiscard]] inline std::unexpected<Error> fail(Code code, std::string message, std::string details = {}) {
-  return std::unexpected<Error>(Error{code, std::move(message), std::move(details)});
+[[nodiscard]] inline std::unexpected<Error> fail(Code code, std::string message, std::string details_json = {}) {
+  return std::unexpected<Error>(Error{code, std::move(message), std::move(details_json)});
 }
 
 }  // namespace cc

@@ -16,7 +16,7 @@
 
 namespace cc {
 
-template <class T, std::string T::* Name>
+template <class T, std::string T::* NameMember>
 class SharedSortedList {
   using Items = std::vector<std::shared_ptr<const T>>;
 
@@ -26,7 +26,7 @@ class SharedSortedList {
 
   SharedSortedList() = default;
   explicit SharedSortedList(std::vector<T> values) {
-    std::ranges::stable_sort(values, {}, Name);
+    std::ranges::stable_sort(values, {}, NameMember);
     Items items;
     items.reserve(values.size());
     for (T& value : values)
@@ -43,7 +43,7 @@ class SharedSortedList {
       if (it != items.end() && item_name(*it) == name) items.erase(it);
     }
     for (T& value : added) {
-      const auto it = lower_bound(items, value.*Name);
+      const auto it = lower_bound(items, value.*NameMember);
       items.insert(it, std::make_shared<const T>(std::move(value)));
     }
     SharedSortedList changed;
@@ -64,7 +64,7 @@ class SharedSortedList {
   const T& at(std::size_t index) const { return *items_->at(index); }
 
  private:
-  static std::string_view item_name(const std::shared_ptr<const T>& item) { return (*item).*Name; }
+  static std::string_view item_name(const std::shared_ptr<const T>& item) { return (*item).*NameMember; }
   static typename Items::const_iterator lower_bound(const Items& items, std::string_view name) {
     return std::ranges::lower_bound(items, name, {}, item_name);
   }

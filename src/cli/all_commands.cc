@@ -70,9 +70,9 @@ constexpr CommandGroup kCommandGroups[] = {
 
 }  // namespace
 
-int run(int argc, char** argv) {
+int run_cli(int argc, char** argv) {
   set_language_from_env();
-  return run(
+  return run_cli(
       argc, argv,
       {.description = "A distributed configuration center: server, command-line client and operations tool.",
        .quick_start = "Start here:\n"

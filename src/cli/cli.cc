@@ -80,7 +80,7 @@ int run_selected_command(const CLI::App& command, Session& session, const Progra
   // Programs read JSON, YAML and the messages with them, so these are the same in every language.
   if (session.output_format != OutputFormat::table) set_catalog({});
   const Result<int> status = invoke_command(command, session, program);
-  if (!session.notices.empty()) fmt::print(stderr, "{}\n", session.notices);
+  if (!session.notice_text.empty()) fmt::print(stderr, "{}\n", session.notice_text);
   if (status) return *status;
   const bool is_usage = is_usage_error(status.error());
   if (!is_broken_pipe(status.error()))
@@ -116,7 +116,7 @@ int print_help_texts(const CLI::App& root) {
 
 }  // namespace
 
-int run(int argc, char** argv, const ProgramSpec& program) {
+int run_cli(int argc, char** argv, const ProgramSpec& program) {
   ensure_standard_fds_open();
   Session session;
   CLI::App root(program.description, "config-center");
@@ -154,7 +154,7 @@ int run(int argc, char** argv, const ProgramSpec& program) {
   }
   if (args.front() == "__texts") return print_help_texts(root);
   if (has_structured_output(args)) set_catalog({});
-  args = expand_empty_values(args);
+  args = split_empty_option_values(args);
   try {
     std::vector<std::string> reversed(args.rbegin(), args.rend());  // as CLI11 expects them
     root.parse(reversed);

@@ -35,9 +35,9 @@ struct ProgramSpec {
   Result<> (*validate_scopes)(Session& session, const CLI::App& command) = nullptr;
   Error (*add_name_suggestion)(Session& session, const CLI::App& command, Error error) = nullptr;
 };
-int run(int argc, char** argv, const ProgramSpec& program);
+int run_cli(int argc, char** argv, const ProgramSpec& program);
 
 // Runs the command in argv. Returns the exit status: 0 success, 1 failure, 2 usage error.
-int run(int argc, char** argv);
+int run_cli(int argc, char** argv);
 
 }  // namespace cc::cli

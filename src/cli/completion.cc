@@ -46,7 +46,7 @@ class CompletionClient {
     auto client = http::Client::create({.url = *url,
                                       .bearer_token = *token,
                                       .ca_file = files->ca_file,
-                                      .cert_file = files->cert_file,
+                                      .certificate_file = files->cert_file,
                                       .key_file = files->key_file,
                                       .timeout = kCompletionTimeout});
     if (client) client_ = *std::move(client);
@@ -70,7 +70,7 @@ class CompletionClient {
 
 std::vector<CompletionCandidate> complete_config_address(Session& session, std::string_view prefix) {
   CompletionClient server(session);
-  const PageRequest max_page{.limit = PageRequest::kMaxItems};
+  const PageRequest max_page{.limit = PageRequest::kMaxLimit};
   if (prefix.find('/') == std::string_view::npos) {
     std::vector<std::string> environments = server.list_names(kEnvironmentNames, max_page);
     for (std::string& environment : environments)
@@ -93,11 +93,11 @@ std::vector<CompletionCandidate> filter_by_prefix(std::string_view prefix, const
 }  // namespace
 
 int print_completions(const CLI::App& root, Session& session, const std::vector<std::string>& words) {
-  CompletionResult completion = complete(root, words);
+  CompletionResult completion = compute_completions(root, words);
   session.server_option = completion.server;
   session.tls_option = completion.tls;
   const std::string_view prefix = completion.partial_word;
-  const PageRequest max_page{.limit = PageRequest::kMaxItems};
+  const PageRequest max_page{.limit = PageRequest::kMaxLimit};
   std::vector<CompletionCandidate> found;
   switch (completion.source) {
     case CompletionResult::Source::none:

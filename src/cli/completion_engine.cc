@@ -23,7 +23,7 @@ const std::map<std::string_view, CompletionResult::Source> kCompletionSources = 
     {"DIR|ZIP|URL", CompletionResult::Source::files}};
 const std::map<std::string_view, std::vector<std::string>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
-    {"FORMAT", format_names()},
+    {"FORMAT", supported_format_names()},
     {"ROLE", {"admin", "developer", "publisher", "operator", "viewer"}},
     {"SHELL", {"bash", "zsh"}},
     {"PLACE|A..B", {"published..draft", "1..2"}}};
@@ -87,7 +87,7 @@ void complete_argument(CompletionResult& completion, const CLI::App& command, st
 
 }  // namespace
 
-CompletionResult complete(const CLI::App& root, const std::vector<std::string>& words) {
+CompletionResult compute_completions(const CLI::App& root, const std::vector<std::string>& words) {
   CompletionResult completion;
   const CLI::App* command = &root;
   const CLI::Option* pending_option = nullptr;  // an option that still needs its value

@@ -30,7 +30,7 @@ struct CompletionResult {
 };
 
 // `words`: the words after the program's name. The last one is incomplete and may be empty.
-CompletionResult complete(const CLI::App& root, const std::vector<std::string>& words);
+CompletionResult compute_completions(const CLI::App& root, const std::vector<std::string>& words);
 
 // The next path segment after `partial_word` for each of `paths`: "dev/", then "dev/shop/", as for files.
 std::vector<CompletionCandidate> complete_path_segment(std::string_view partial_word, const std::vector<std::string>& paths);

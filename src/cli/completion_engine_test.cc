@@ -36,11 +36,11 @@ class Complete : public testing::Test {
 
   std::vector<std::string> texts_for(const std::vector<std::string>& words) const {
     std::vector<std::string> out;
-    for (const CompletionCandidate& candidate : complete(root, words).candidates)
+    for (const CompletionCandidate& candidate : compute_completions(root, words).candidates)
       out.push_back(candidate.text);
     return out;
   }
-  CompletionResult::Source completion_source(const std::vector<std::string>& words) const { return complete(root, words).source; }
+  CompletionResult::Source completion_source(const std::vector<std::string>& words) const { return compute_completions(root, words).source; }
 
   CLI::App root{"", "config-center"};
   std::string text;
@@ -56,7 +56,7 @@ TEST_F(Complete, SuggestsCommandsExceptHiddenOnes) {
 }
 
 TEST_F(Complete, DescribesACommandByItsFirstSentence) {
-  EXPECT_EQ(complete(root, {"g"}).candidates.front().description, "Print the content");
+  EXPECT_EQ(compute_completions(root, {"g"}).candidates.front().description, "Print the content");
 }
 
 TEST_F(Complete, SuggestsOptionsOfTheCommandAndGlobalOnes) {
@@ -74,7 +74,7 @@ TEST_F(Complete, SuggestsTheValuesOfAnOption) {
 }
 
 TEST_F(Complete, SuggestsAValueAfterAnEqualsSign) {
-  const CompletionResult completion = complete(root, {"draft", "save", "--format=t"});
+  const CompletionResult completion = compute_completions(root, {"draft", "save", "--format=t"});
   EXPECT_EQ(completion.option_prefix, "--format=");
   EXPECT_EQ(completion.partial_word, "t");
   EXPECT_THAT(texts_for({"draft", "save", "--format=t"}), ElementsAre("toml", "text"));
@@ -91,9 +91,9 @@ TEST_F(Complete, RequestsConfigKeysWhereTheyAreExpected) {
 }
 
 TEST_F(Complete, FindsTheServerOnTheCommandLine) {
-  EXPECT_EQ(complete(root, {"--server", "http://a:1", "get", ""}).server, "http://a:1");
-  EXPECT_EQ(complete(root, {"get", "--server=http://b:2", ""}).server, "http://b:2");
-  EXPECT_EQ(complete(root, {"get", ""}).server, "");
+  EXPECT_EQ(compute_completions(root, {"--server", "http://a:1", "get", ""}).server, "http://a:1");
+  EXPECT_EQ(compute_completions(root, {"get", "--server=http://b:2", ""}).server, "http://b:2");
+  EXPECT_EQ(compute_completions(root, {"get", ""}).server, "");
 }
 
 TEST(NextSteps, StopAtTheNextSlash) {

@@ -40,7 +40,7 @@ contract::RecordDescriptor describe(contract::TypeTag<Credential> tag) {
 contract::RecordDescriptor describe(contract::TypeTag<SavedCredentials> tag) {
   using contract::member;
   return make_record(tag, {}, member<&SavedCredentials::current_server>("current").defaulted(),
-                member<&SavedCredentials::servers>("servers").defaulted());
+                member<&SavedCredentials::by_server>("servers").defaulted());
 }
 
 Path home_directory() {
@@ -72,9 +72,9 @@ Result<SavedCredentials> CredentialStore::load() const {
   return content;
 }
 
-Result<> CredentialStore::save(const SavedCredentials& content) const {
+Result<> CredentialStore::save(const SavedCredentials& credentials) const {
   TRYV(make_directories(path_.parent_path(), 0700));
-  return write_file(path_, to_pretty_json(contract::to_json(content)), 0600);
+  return write_file(path_, to_pretty_json(contract::to_json(credentials)), 0600);
 }
 
 Result<std::string> normalize_server_url(std::string_view url) {

@@ -28,7 +28,7 @@ struct Credential {
 
 struct SavedCredentials {
   std::string current_server;  // the server of the last login; empty: none
-  std::map<std::string, Credential, std::less<>> servers;
+  std::map<std::string, Credential, std::less<>> by_server;
   bool operator==(const SavedCredentials&) const = default;
 };
 
@@ -40,7 +40,7 @@ class CredentialStore {
 
   // Returns empty content if there is no file. Returns an error if other users can read the file.
   Result<SavedCredentials> load() const;
-  Result<> save(const SavedCredentials& content) const;
+  Result<> save(const SavedCredentials& credentials) const;
   const Path& path() const { return path_; }
 
  private:

@@ -37,10 +37,10 @@ TEST(Credentials, AreEmptyWithoutAFile) {
 TEST(Credentials, RoundTrip) {
   const TempDirectory directory;
   const CredentialStore credentials(directory.path() / "deep" / "credentials.json");
-  SavedCredentials content{.current_server = "http://a:1", .servers = {}};
-  content.servers["http://a:1"] = {
+  SavedCredentials content{.current_server = "http://a:1", .by_server = {}};
+  content.by_server["http://a:1"] = {
       .username = "admin", .token = "token-a", .expires_at = "2026-01-02T00:00:00.000Z", .tls = {}};
-  content.servers["https://b"] = {
+  content.by_server["https://b"] = {
       .username = "李雷", .token = "token-b", .expires_at = "", .tls = {"/ca.pem", "/client.pem", "/client.key"}};
   ASSERT_TRUE(credentials.save(content));
   EXPECT_EQ(credentials.load().value(), content);

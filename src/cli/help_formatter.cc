@@ -38,7 +38,7 @@ std::vector<std::string_view> split_at_break_points(std::string_view word) {
   bool can_break = false;  // whether a line can be broken here
   std::size_t begin = 0;
   for (std::size_t pos = 0; pos < word.size();) {
-    const std::string_view character = word.substr(pos, decode_first_char(word.substr(pos)).bytes_to_advance());
+    const std::string_view character = word.substr(pos, decode_first_utf8_char(word.substr(pos)).bytes_to_advance());
     const bool wide = display_width(character) == 2;
     if (pos > begin && (wide || can_break) && !(wide && kClosing.contains(character)) &&
         !(begin < pos && kOpening.contains(word.substr(begin, pos - begin)))) {
@@ -175,7 +175,7 @@ std::string option_value_name(const CLI::Option& option) {
 
 std::vector<std::string> collect_help_texts(const CLI::App& root) {
   std::vector<std::string> texts;
-  set_catalog({.find = [&](const CatalogKey& key) -> const char* {
+  set_catalog({.lookup = [&](const CatalogKey& key) -> const char* {
     if (std::ranges::find(texts, key.text) == texts.end()) texts.emplace_back(key.text);
     return nullptr;
   }});

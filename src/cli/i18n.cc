@@ -12,7 +12,7 @@ MessageCatalog g_catalog;
 
 const char* find_translation(const CatalogKey& key) {
   // In a catalog, "" has the description of the catalog.
-  return g_catalog.find && *key.text != '\0' ? g_catalog.find(key) : nullptr;
+  return g_catalog.lookup && *key.text != '\0' ? g_catalog.lookup(key) : nullptr;
 }
 
 // Errors quote the operating system, which speaks English here.
@@ -48,7 +48,7 @@ std::string translate_term(const char* context, const std::string& term) {
 
 std::string localize_error(const Error& error) {
   // In English the server's own words are best: it may be newer than this program.
-  if (!g_catalog.find) return error.message;
+  if (!g_catalog.lookup) return error.message;
   Error localized = error;
   for (auto& member : localized.values)
     translate_system_texts(member.value());

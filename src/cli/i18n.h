@@ -34,7 +34,7 @@ struct CatalogKey {
 
 struct MessageCatalog {
   // Returns the translation of a text, or nullptr when there is none. What it returns stays valid.
-  std::function<const char*(const CatalogKey& key)> find;
+  std::function<const char*(const CatalogKey& key)> lookup;
 };
 
 // Sets the catalog for all later texts. Without one they are English, as at the start. Must not be called while other

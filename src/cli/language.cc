@@ -94,7 +94,7 @@ void set_language(const std::string& language) {
     return key.count ? messages.get(0, key.context, key.text, plural_number(*key.count))
                      : messages.get(0, key.context, key.text);
   };
-  set_catalog({.find = find});
+  set_catalog({.lookup = find});
 }
 
 void set_language_from_env() {

@@ -57,7 +57,7 @@ KnownNames fetch_user_names(Session& session) {
 
 KnownNames fetch_config_names(Session& session, const AddressFilter& filter) {
   return extract_names(session.list_all(contract::kListConfigs, {.filter = filter}),
-                      [](const contract::ConfigInfo& item) { return cc::split_address(item.address).name; });
+                      [](const contract::ConfigInfo& item) { return cc::split_config_address(item.address).name; });
 }
 
 KnownNames fetch_gray_release_names(Session& session) {
@@ -269,7 +269,7 @@ Result<> validate_actor_name(Session& session, const std::string& name, std::vec
   if (users) known_names.insert(known_names.begin(), users->begin(), users->end());
   if (users && name.starts_with("key:")) {
     const KnownNames keys = extract_names(session.list_all(contract::kListAccessKeys),
-                                         [](const auto& item) { return format_key_actor(item.key.id, item.key.name); });
+                                         [](const auto& item) { return format_access_key_actor(item.key.id, item.key.name); });
     if (keys) known_names.insert(known_names.end(), keys->begin(), keys->end());
   }
   if (!is_unknown_name(known_names, name)) return {};

@@ -60,7 +60,7 @@ void reject_empty_values(CLI::App& command) {
     reject_empty_values(*subcommand);
 }
 
-std::vector<std::string> expand_empty_values(const std::vector<std::string>& args) {
+std::vector<std::string> split_empty_option_values(const std::vector<std::string>& args) {
   std::vector<std::string> out;
   bool options_end = false;
   for (const std::string& arg : args) {

@@ -28,6 +28,6 @@ void reject_empty_values(CLI::App& command);
 
 // CLI11 uses the next word as the value of "--environment=". Returns the words with an empty word after
 // "--environment".
-std::vector<std::string> expand_empty_values(const std::vector<std::string>& args);
+std::vector<std::string> split_empty_option_values(const std::vector<std::string>& args);
 
 }  // namespace cc::cli

@@ -41,7 +41,7 @@ class EmptyValues : public testing::Test {
   }
   // The error; "" if the words are accepted.
   std::string parse(const std::vector<std::string>& words) {
-    std::vector<std::string> reversed = expand_empty_values(words);
+    std::vector<std::string> reversed = split_empty_option_values(words);
     std::ranges::reverse(reversed);
     try {
       root_.parse(reversed);
@@ -73,7 +73,7 @@ TEST_F(EmptyValues, AreAcceptedForTextsAndWhereTheyHaveAMeaning) {
 
 TEST_F(EmptyValues, AreNotReplacedByTheNextWord) {
   EXPECT_THAT(parse({"grant", "--environment=", "li"}), testing::StartsWith("--environment: "));
-  EXPECT_EQ(expand_empty_values({"--a=", "--b=c", "d=", "--", "--e="}),
+  EXPECT_EQ(split_empty_option_values({"--a=", "--b=c", "d=", "--", "--e="}),
             (std::vector<std::string>{"--a", "", "--b=c", "d=", "--", "--e="}));
 }
 

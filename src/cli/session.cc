@@ -104,14 +104,14 @@ std::unexpected<Error> usage_error(Error error) {
 }
 
 bool is_usage_error(const Error& error) {
-  return error_details(error).contains("usage");
+  return parse_error_details(error).contains("usage");
 }
 
 Result<std::vector<std::string>> Session::server_urls() {
   const char* env_value = getenv_non_empty("CONFIG_CENTER_SERVER");
   std::string urls = !server_option.empty() ? server_option : env_value != nullptr ? env_value : "";
   if (urls.empty()) {
-    TRY(const SavedCredentials saved, credentials_.load());
+    TRY(const SavedCredentials saved, credential_store_.load());
     urls = saved.current_server.empty() ? kDefaultServer : saved.current_server;
   }
   std::vector<std::string> normalized_urls;
@@ -125,7 +125,7 @@ Result<std::vector<std::string>> Session::server_urls() {
 
 Result<std::string> Session::current_server_url() {
   TRY(const std::vector<std::string> urls, server_urls());
-  return urls[failover_.current_server(urls.size())];
+  return urls[failover_.current_server_index(urls.size())];
 }
 
 Result<api_client::TokenSource> Session::token_source() {
@@ -136,12 +136,12 @@ Result<api_client::TokenSource> Session::token_source() {
     return [token = std::string(env_token)] { return token; };
   }
   if (const char* file = getenv_non_empty("CONFIG_CENTER_TOKEN_FILE")) return api_client::make_file_token_source(file, std::move(urls));
-  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.current_server(urls.size())));
-  return [credentials = credentials_, urls = std::move(urls)]() -> Result<std::string> {
+  std::ranges::rotate(urls, urls.begin() + static_cast<std::ptrdiff_t>(failover_.current_server_index(urls.size())));
+  return [credentials = credential_store_, urls = std::move(urls)]() -> Result<std::string> {
     TRY(const SavedCredentials saved, credentials.load());
     for (const std::string& url : urls) {
-      const auto found = saved.servers.find(url);
-      if (found != saved.servers.end() && !found->second.token.empty()) return found->second.token;
+      const auto found = saved.by_server.find(url);
+      if (found != saved.by_server.end() && !found->second.token.empty()) return found->second.token;
     }
     return std::string();
   };
@@ -154,9 +154,9 @@ Result<std::string> Session::token() {
 
 Result<TlsFiles> Session::tls_files() {
   TRY(const std::string url, current_server_url());
-  TRY(const SavedCredentials saved, credentials_.load());
-  const auto found = saved.servers.find(url);
-  const TlsFiles saved_files = found == saved.servers.end() ? TlsFiles{} : found->second.tls;
+  TRY(const SavedCredentials saved, credential_store_.load());
+  const auto found = saved.by_server.find(url);
+  const TlsFiles saved_files = found == saved.by_server.end() ? TlsFiles{} : found->second.tls;
   const auto first_non_empty = [](const std::string& option, const char* env_value, const std::string& fallback) {
     return !option.empty() ? option : env_value != nullptr ? std::string(env_value) : fallback;
   };
@@ -167,15 +167,15 @@ Result<TlsFiles> Session::tls_files() {
 }
 
 Result<http::Client> Session::make_client(const std::string& url, api_client::TokenSource bearer,
-                                        http::TokenSelector choose_bearer) {
+                                        http::TokenSelector token_selector) {
   TRY(const TlsFiles files, tls_files());
   auto http_client = http::Client::create({.url = url,
-                                  .token_selector = std::move(choose_bearer),
+                                  .token_selector = std::move(token_selector),
                                   .token_provider = std::move(bearer),
                                   .ca_file = files.ca_file,
-                                  .cert_file = files.cert_file,
+                                  .certificate_file = files.cert_file,
                                   .key_file = files.key_file,
-                                  .headers = http::instance_headers()});
+                                  .headers = http::instance_headers_from_env()});
   if (!http_client) return usage_error(std::move(http_client).error());
   return http_client;
 }
@@ -197,9 +197,9 @@ Result<http::Client*> Session::current_client() {
 }
 
 Result<http::TokenSelector> Session::make_cluster_token_selector(const std::string& url) {
-  TRY(const SavedCredentials saved, credentials_.load());
-  const auto last = saved.servers.find(saved.current_server);
-  if (last == saved.servers.end() || last->second.token.empty()) return http::TokenSelector();
+  TRY(const SavedCredentials saved, credential_store_.load());
+  const auto last = saved.by_server.find(saved.current_server);
+  if (last == saved.by_server.end() || last->second.token.empty()) return http::TokenSelector();
   // A login over TLS is not sent over plain HTTP.
   if (saved.current_server.starts_with("https:") && !url.starts_with("https:")) return http::TokenSelector();
   return [token = last->second.token](const http::UnauthenticatedSender& send_request, const std::string& channel) -> std::string {
@@ -239,10 +239,10 @@ Session::SendResult Session::send_with_failover(Failover::RequestKind kind, cons
       kind, urls.size(), {.send = send_once, .close = [this] { client_.reset(); }, .should_fail_over = has_failed}));
 }
 
-Result<http::ClientResponse> Session::send_with_token(const std::string& bearer, const http::ClientRequest& request) {
+Result<http::ClientResponse> Session::send_with_token(const std::string& bearer_token, const http::ClientRequest& request) {
   const auto send_request = [&](http::Client&) -> Result<http::ClientResponse> {
     TRY(const std::string url, current_server_url());
-    TRY(http::Client http_client, make_client(url, [&] { return bearer; }));
+    TRY(http::Client http_client, make_client(url, [&] { return bearer_token; }));
     return http_client.send(request);
   };
   // For a health check, status 503 is the answer.
@@ -258,9 +258,9 @@ Result<http::ClientResponse> Session::send_to(const std::string& url, const http
 
 // A command may make several changes, but always in the same order.
 std::string Session::next_idempotency_key() {
-  ++change_count_;
+  ++sent_change_count_;
   if (idempotency_key.empty()) return random_id();
-  return change_count_ == 1 ? idempotency_key : fmt::format("{}-{}", idempotency_key, change_count_);
+  return sent_change_count_ == 1 ? idempotency_key : fmt::format("{}-{}", idempotency_key, sent_change_count_);
 }
 
 Result<http::ClientResponse> Session::send(http::ClientRequest request) {
@@ -285,17 +285,17 @@ Result<http::ClientResponse> Session::send(http::ClientRequest request) {
   }
 }
 
-Result<http::ClientResponse> Session::stream(http::ClientRequest request,
-                                             const std::function<bool(std::string_view)>& on_bytes) {
+Result<http::ClientResponse> Session::send_streaming(http::ClientRequest request,
+                                             const std::function<bool(std::string_view)>& on_chunk) {
   // Bytes that were passed on cannot be taken back, so a small read chooses the server.
   TRYV(send(api_client::make_request(contract::kWhoAmI, {})));
   bool started = false;
   const auto forward = [&](std::string_view bytes) {
     started = true;
-    return on_bytes(bytes);
+    return on_chunk(bytes);
   };
   return send_with_failover(
-      Failover::RequestKind::write, [&](http::Client& http_client) { return http_client.stream(request, forward); },
+      Failover::RequestKind::write, [&](http::Client& http_client) { return http_client.send_streaming(request, forward); },
       [&](const SendResult& response) { return !started && is_server_unavailable(response); });
 }
 
@@ -309,7 +309,7 @@ Error Session::to_error(const http::ClientResponse& response) {
         getenv_non_empty("CONFIG_CENTER_TOKEN") != nullptr
             ? tr(". The token is from CONFIG_CENTER_TOKEN; unset it to use the one from: {}", login_command)
             : tr(". To log in: {}", login_command));
-  } else if (error.code == Code::permission_denied && !error_details(error).contains("rule")) {
+  } else if (error.code == Code::permission_denied && !parse_error_details(error).contains("rule")) {
     error = std::move(error).with_advice(tr(". To see your user and permissions: config-center user whoami"));
   }
   return error;
@@ -374,7 +374,7 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
   json::array items;
   CountdownProgressBar progress(tr("searching"));
   for (page.cursor = options.cursor;;) {
-    page.limit = std::min(PageRequest::kMaxItems, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
+    page.limit = std::min(PageRequest::kMaxLimit, options.limit == 0 ? SIZE_MAX : options.limit - items.size());
     auto response = call(api_client::with_consistency(api_client::encode_request(operation, request), consistency));
     // Only the server can check a cursor, so its error is a usage error here.
     if (!response && response.error().code == Code::invalid_argument && !page.cursor.empty() &&
@@ -399,13 +399,13 @@ Result<json::array> Session::read_pages(const contract::OperationInfo& operation
     page.cursor = next->get_string();
     if (remaining != nullptr && remaining->is_int64()) progress.set_remaining(static_cast<std::uint64_t>(remaining->get_int64()));
     if (options.limit != 0 && items.size() >= options.limit) {
-      notices = tr("more results available; to continue: --cursor {}", page.cursor);
+      notice_text = tr("more results available; to continue: --cursor {}", page.cursor);
       return items;
     }
   }
 }
 
-Result<> Session::print_table(const json::value& items, const Table& table, std::string_view empty_message) {
+Result<> Session::print_table(const json::value& items, const TextTable& table, std::string_view empty_message) {
   return print(items, [&] { return items.as_array().empty() ? std::string(empty_message) + "\n" : render_table(table); });
 }
 
@@ -496,12 +496,12 @@ void add_dry_run_flag(CLI::App& command, Session& session) {
   command.add_flag("--dry-run", session.dry_run, "Show the changes without making them");
 }
 
-void add_page_options(CLI::App& command, ListOptions& page) {
-  command.add_option("--limit", page.limit, "Maximum number of items; 0: all")
+void add_page_options(CLI::App& command, ListOptions& options) {
+  command.add_option("--limit", options.limit, "Maximum number of items; 0: all")
       ->capture_default_str()
       ->check(non_negative_integer())
       ->type_name("N");
-  command.add_option("--cursor", page.cursor, "Continue where a previous list left off")->type_name("CURSOR");
+  command.add_option("--cursor", options.cursor, "Continue where a previous list left off")->type_name("CURSOR");
 }
 
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency) {

@@ -59,8 +59,8 @@ class Session {
   std::string emergency_reason;  // --emergency: the reason for ignoring approvals and freeze times
   std::string pipeline_header;   // the header X-Config-Pipeline of changes; empty: none
 
-  std::string notices;  // printed to standard error after the command
-  void add_notice(std::string_view line) { notices.append(notices.empty() ? "" : "\n").append(line); }
+  std::string notice_text;  // printed to standard error after the command
+  void add_notice(std::string_view line) { notice_text.append(notice_text.empty() ? "" : "\n").append(line); }
   // Adds the notice that a change of the config `address` does not reach the instances of this gray release.
   void warn_about_gray_release(const std::string& address, const std::string& gray_name);
   // Adds a notice for each variable that later commands prefer to the login to current_server_url().
@@ -84,7 +84,7 @@ class Session {
   // For each file: the option, the variable (such as CONFIG_CENTER_CA_FILE), or the value that `login` saved for the
   // server.
   Result<TlsFiles> tls_files();
-  CredentialStore& credentials() { return credentials_; }
+  CredentialStore& credential_store() { return credential_store_; }
 
   // Returns a response with any status. Changes get an Idempotency-Key. Without a response they are repeated with the
   // same key, a few times within two seconds. Any request but a long poll is repeated after a short Retry-After. Tries
@@ -93,10 +93,10 @@ class Session {
   // Sends the request once, only to this server.
   Result<http::ClientResponse> send_to(const std::string& url, const http::ClientRequest& request);
   // Uses this token instead of the session's; empty: none. Tries all of server_urls().
-  Result<http::ClientResponse> send_with_token(const std::string& bearer, const http::ClientRequest& request);
-  // Passes the body of a response with a status below 400 to `on_bytes`, until it returns false.
-  Result<http::ClientResponse> stream(http::ClientRequest request,
-                                      const std::function<bool(std::string_view)>& on_bytes);
+  Result<http::ClientResponse> send_with_token(const std::string& bearer_token, const http::ClientRequest& request);
+  // Passes the body of a response with a status below 400 to `on_chunk`, until it returns false.
+  Result<http::ClientResponse> send_streaming(http::ClientRequest request,
+                                      const std::function<bool(std::string_view)>& on_chunk);
   // Like send(), but returns a status >= 400 as an error with advice. Adds a notice for each rollout that a change has
   // abandoned.
   Result<http::ClientResponse> call(http::ClientRequest request);
@@ -112,7 +112,7 @@ class Session {
   // Prints `value` as JSON or YAML, or the result of `format_text`.
   Result<> print(const boost::json::value& value, const std::function<std::string()>& format_text);
   // Prints `items`, an array, or the table of them.
-  Result<> print_table(const boost::json::value& items, const Table& table, std::string_view empty_message);
+  Result<> print_table(const boost::json::value& items, const TextTable& table, std::string_view empty_message);
 
   // Asks for confirmation of `action` ("delete prod/shop/default/a.yaml"). Returns a usage error if there is no terminal.
   Result<> confirm(std::string_view action);
@@ -132,7 +132,7 @@ class Session {
 
   // Like call(); nullopt for not_found.
   template <class Request, class Response>
-  Result<std::optional<api_client::ParsedResponse<Response>>> call_optional(const contract::Operation<Request, Response>& operation,
+  Result<std::optional<api_client::ParsedResponse<Response>>> call_if_found(const contract::Operation<Request, Response>& operation,
                                                          const std::type_identity_t<Request>& request) {
     auto found = call(operation, request);
     if (found) return *std::move(found);
@@ -168,7 +168,7 @@ class Session {
   template <class Item, class ToRow>
   Result<> print_list(const api_client::ParsedResponse<std::vector<Item>>& items, const std::vector<std::string>& headers,
                       const ToRow& to_row, std::string_view empty_message) {
-    Table table(headers);
+    TextTable table(headers);
     for (const Item& item : items)
       table.add_row(to_row(item));
     return print_table(items.json, table, empty_message);
@@ -182,7 +182,7 @@ class Session {
                                         PageRequest& page, const ListOptions& options,
                                         const ReadConsistency& consistency);
   Result<http::Client> make_client(const std::string& url, api_client::TokenSource bearer,
-                                 http::TokenSelector choose_bearer = {});
+                                 http::TokenSelector token_selector = {});
   // For a server without a login: uses the last login if the server belongs to the same cluster.
   Result<http::TokenSelector> make_cluster_token_selector(const std::string& url);
   Result<http::Client*> current_client();
@@ -193,11 +193,11 @@ class Session {
   SendResult send_with_failover(api_client::Failover::RequestKind kind, const std::function<SendResult(http::Client&)>& send_request,
                      const std::function<bool(const SendResult&)>& has_failed);
 
-  CredentialStore credentials_ = CredentialStore::for_current_user();
+  CredentialStore credential_store_ = CredentialStore::for_current_user();
   std::optional<http::Client> client_;
   api_client::Failover failover_{0, report_staleness};
   bool has_sent_request_ = false;
-  std::size_t change_count_ = 0;  // number of changes sent by this command
+  std::size_t sent_change_count_ = 0;  // number of changes sent by this command
 };
 
 // Adds a command to `parent`. A function, so that this part of CLI11 is compiled only once.
@@ -208,7 +208,7 @@ void add_global_options(CLI::App& root, Session& session);
 void add_yes_flag(CLI::App& command, Session& session);
 void add_dry_run_flag(CLI::App& command, Session& session);
 void add_emergency_option(CLI::App& command, Session& session);
-void add_page_options(CLI::App& command, ListOptions& page);
+void add_page_options(CLI::App& command, ListOptions& options);
 void add_consistency_options(CLI::App& command, ReadConsistency& read_consistency);
 void add_if_match_option(CLI::App& command, std::optional<std::uint64_t>& revision, const std::string& description);
 

@@ -14,11 +14,11 @@ namespace cc::cli {
 
 std::size_t terminal_width();  // of standard output
 
-std::string render_table(const Table& table);
+std::string render_table(const TextTable& table);
 
 // Formats a time of the API, "2026-01-02T03:04:05.678Z". On a terminal it is local time with its offset:
 // "2026-01-02 04:04:05+01:00" in Berlin. Options accept both forms.
-std::string format_display_time(const std::string& utc);
+std::string format_display_time(const std::string& utc_time);
 
 std::string format_display_time(Timestamp time);
 

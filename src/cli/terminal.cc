@@ -159,7 +159,7 @@ Result<> write_stdout(std::string_view bytes) {
 }
 
 bool is_broken_pipe(const Error& error) {
-  return error_details(error).contains("reader_gone");
+  return parse_error_details(error).contains("reader_gone");
 }
 
 Result<> write_file_or_stdout(const std::string& path, std::string_view content, unsigned mode) {
@@ -201,11 +201,11 @@ void ProgressBar::draw() {
 
 void CountdownProgressBar::set_remaining(std::uint64_t remaining) {
   if (remaining == 0) return;
-  if (!progress_) {
-    progress_.emplace(label_, remaining);
+  if (!bar_) {
+    bar_.emplace(label_, remaining);
     remaining_ = remaining;
   }
-  if (remaining < remaining_) progress_->advance(std::exchange(remaining_, remaining) - remaining);
+  if (remaining < remaining_) bar_->advance(std::exchange(remaining_, remaining) - remaining);
 }
 
 WaitIndicator::WaitIndicator(std::string label) : label_(std::move(label)), is_tty_(is_stderr_tty()) {

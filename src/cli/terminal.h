@@ -67,7 +67,7 @@ class CountdownProgressBar {
 
  private:
   std::string label_;
-  std::optional<ProgressBar> progress_;
+  std::optional<ProgressBar> bar_;
   std::uint64_t remaining_ = 0;
 };
 

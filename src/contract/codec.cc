@@ -56,7 +56,7 @@ const Codec& number_codec() {
               .name = name, .max = json::serialize(json::value(std::numeric_limits<Number>::max()))});
         return {};
       },
-      .schema =
+      .make_schema =
           [](json::object&) {
             json::object schema{{"type", std::integral<Number> ? "integer" : "number"}};
             if (std::unsigned_integral<Number>) schema["minimum"] = 0;
@@ -122,13 +122,13 @@ Result<> decode_map(const Codec& value_codec, const json::value& input, void* ou
   return {};
 }
 
-json::object collection_schema(std::string_view type, std::string_view keyword, json::object item_schema) {
+json::object make_collection_schema(std::string_view type, std::string_view keyword, json::object item_schema) {
   return {{"type", type}, {keyword, std::move(item_schema)}};
 }
 
-json::object enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
-                          const std::vector<std::string_view>& names) {
-  json::object schema{{"type", "string"}, {"enum", json::array(names.begin(), names.end())}};
+json::object make_enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
+                          const std::vector<std::string_view>& value_names) {
+  json::object schema{{"type", "string"}, {"enum", json::array(value_names.begin(), value_names.end())}};
   if (!description.empty()) schema["description"] = description;
   return name.empty() ? schema : add_named_schema(named_schemas, name, std::move(schema));
 }
@@ -137,13 +137,13 @@ const Codec& get_codec(TypeTag<std::string>) {
   static constexpr Codec kCodec{.kind = Codec::Kind::string,
                               .encode = encode_primitive<std::string>,
                               .decode = decode_primitive<std::string>,
-                              .schema = [](json::object&) { return json::object{{"type", "string"}}; }};
+                              .make_schema = [](json::object&) { return json::object{{"type", "string"}}; }};
   return kCodec;
 }
 
 const Codec& get_codec(TypeTag<bool>) {
   static constexpr Codec kCodec{
-      .kind = Codec::Kind::boolean, .encode = encode_primitive<bool>, .decode = decode_primitive<bool>, .schema = [](json::object&) {
+      .kind = Codec::Kind::boolean, .encode = encode_primitive<bool>, .decode = decode_primitive<bool>, .make_schema = [](json::object&) {
         return json::object{{"type", "boolean"}};
       }};
   return kCodec;
@@ -153,7 +153,7 @@ const Codec& get_codec(TypeTag<json::value>) {
   static constexpr Codec kCodec{.kind = Codec::Kind::any,
                               .encode = encode_primitive<json::value>,
                               .decode = decode_primitive<json::value>,
-                              .schema = [](json::object&) { return json::object(); }};
+                              .make_schema = [](json::object&) { return json::object(); }};
   return kCodec;
 }
 
@@ -161,7 +161,7 @@ const Codec& get_codec(TypeTag<json::object>) {
   static constexpr Codec kCodec{.kind = Codec::Kind::object,
                               .encode = encode_primitive<json::object>,
                               .decode = decode_primitive<json::object>,
-                              .schema = [](json::object&) { return json::object{{"type", "object"}}; }};
+                              .make_schema = [](json::object&) { return json::object{{"type", "object"}}; }};
   return kCodec;
 }
 
@@ -184,12 +184,12 @@ const Codec& get_codec(TypeTag<double>) {
 const Codec& get_codec(TypeTag<Timestamp>) {
   static constexpr Codec kCodec{
       .kind = Codec::Kind::string,
-      .encode = [](const void* value) { return json::value(format_time(*static_cast<const Timestamp*>(value))); },
+      .encode = [](const void* value) { return json::value(format_timestamp(*static_cast<const Timestamp*>(value))); },
       .decode = [](const json::value& input, void* out, std::string_view, DecodeMode) -> Result<> {
-        TRY(*static_cast<Timestamp*>(out), parse_time(input.get_string()));
+        TRY(*static_cast<Timestamp*>(out), parse_timestamp(input.get_string()));
         return {};
       },
-      .schema = [](json::object&) { return json::object{{"type", "string"}, {"format", "date-time"}}; },
+      .make_schema = [](json::object&) { return json::object{{"type", "string"}, {"format", "date-time"}}; },
       .is_set = [](const void* value) { return *static_cast<const Timestamp*>(value) != Timestamp{}; }};
   return kCodec;
 }

@@ -40,9 +40,9 @@ struct Codec {
   // `name`: of the member or parameter, for errors. Requires: `input` is of this kind; decode_value() checks that.
   Result<> (*decode)(const json::value& input, void* out, std::string_view name, DecodeMode mode);
   // Adds the named schemas that it refers to.
-  json::object (*schema)(json::object& named_schemas);
+  json::object (*make_schema)(json::object& named_schemas);
   bool (*is_set)(const void* value) = nullptr;  // null: it is not false, 0 or empty
-  json::value (*example)() = nullptr;           // for the description; may be null
+  json::value (*make_example)() = nullptr;           // for the description; may be null
 };
 
 // Errors: invalid_argument, with the name.
@@ -72,9 +72,9 @@ const Codec& get_codec(TypeTag<std::optional<T>>) {
           [](const json::value& input, void* out, std::string_view name, DecodeMode mode) {
             return get_codec(TypeTag<T>()).decode(input, &static_cast<std::optional<T>*>(out)->emplace(), name, mode);
           },
-      .schema = get_codec(TypeTag<T>()).schema,
+      .make_schema = get_codec(TypeTag<T>()).make_schema,
       .is_set = [](const void* value) { return static_cast<const std::optional<T>*>(value)->has_value(); },
-      .example = get_codec(TypeTag<T>()).example};
+      .make_example = get_codec(TypeTag<T>()).make_example};
   return kCodec;
 }
 
@@ -83,7 +83,7 @@ Result<> decode_array(const Codec& item_codec, const json::value& input, void* o
                     std::string_view name, DecodeMode mode);
 Result<> decode_map(const Codec& value_codec, const json::value& input, void* out,
                       void* (*append)(void* out, std::string_view key), DecodeMode mode);
-json::object collection_schema(std::string_view type, std::string_view keyword, json::object item_schema);
+json::object make_collection_schema(std::string_view type, std::string_view keyword, json::object item_schema);
 
 template <class T>
 const Codec& get_codec(TypeTag<std::vector<T>>) {
@@ -101,8 +101,8 @@ const Codec& get_codec(TypeTag<std::vector<T>>) {
             const auto append = [](void* list) -> void* { return &static_cast<std::vector<T>*>(list)->emplace_back(); };
             return decode_array(get_codec(TypeTag<T>()), input, out, append, name, mode);
           },
-      .schema =
-          [](json::object& named_schemas) { return collection_schema("array", "items", get_codec(TypeTag<T>()).schema(named_schemas)); }};
+      .make_schema =
+          [](json::object& named_schemas) { return make_collection_schema("array", "items", get_codec(TypeTag<T>()).make_schema(named_schemas)); }};
   return kCodec;
 }
 
@@ -128,10 +128,10 @@ const Codec& map_codec() {
                                 };
                                 return decode_map(get_codec(TypeTag<T>()), input, out, append, mode);
                               },
-                          .schema =
+                          .make_schema =
                               [](json::object& named_schemas) {
-                                return collection_schema("object", "additionalProperties",
-                                                         get_codec(TypeTag<T>()).schema(named_schemas));
+                                return make_collection_schema("object", "additionalProperties",
+                                                         get_codec(TypeTag<T>()).make_schema(named_schemas));
                               }};
   return kCodec;
 }
@@ -161,8 +161,8 @@ const Codec& converting_codec(json::object (*schema)(json::object& named_schemas
         TRY(*static_cast<T*>(out), from_wire(std::move(wire)));
         return {};
       },
-      .schema = schema != nullptr ? schema : get_codec(TypeTag<Wire>()).schema,
-      .example = get_codec(TypeTag<Wire>()).example};
+      .make_schema = schema != nullptr ? schema : get_codec(TypeTag<Wire>()).make_schema,
+      .make_example = get_codec(TypeTag<Wire>()).make_example};
   return kCodec;
 }
 
@@ -171,21 +171,21 @@ template <class T, json::object (*schema)(json::object& named_schemas)>
 const Codec& codec_with_schema() {
   static const Codec kCodec = [] {
     Codec codec = get_codec(TypeTag<T>());
-    codec.schema = schema;
+    codec.make_schema = schema;
     return codec;
   }();
   return kCodec;
 }
 
 // The schema of a text that is one of these words. With a `name`, it is added to `named_schemas`, and referred to.
-json::object enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
-                          const std::vector<std::string_view>& names);
+json::object make_enum_schema(json::object& named_schemas, std::string_view name, std::string_view description,
+                          const std::vector<std::string_view>& value_names);
 
 // The words of an enum that begins at 0, by its to_string().
 template <class Enum>
-std::vector<std::string_view> enum_names(Enum last) {
+std::vector<std::string_view> enum_names(Enum last_enumerator) {
   std::vector<std::string_view> names;
-  for (int number = 0; number <= static_cast<int>(last); ++number)
+  for (int number = 0; number <= static_cast<int>(last_enumerator); ++number)
     names.push_back(to_string(static_cast<Enum>(number)));
   return names;
 }
@@ -200,7 +200,7 @@ const Codec& response_enum_codec() {
     return fallback;
   };
   return converting_codec<Enum, std::string, [](Enum value) { return to_string(value); }, from_name>(
-      [](json::object& named_schemas) { return enum_schema(named_schemas, {}, {}, enum_names(last)); });
+      [](json::object& named_schemas) { return make_enum_schema(named_schemas, {}, {}, enum_names(last)); });
 }
 
 // The type of an enum that is also in requests, where `parse` refuses other words. A client reads them as `fallback`.
@@ -216,7 +216,7 @@ const Codec& open_enum_codec(json::object (*schema)(json::object& named_schemas)
         *static_cast<Enum*>(out) = parsed.value_or(fallback);
         return {};
       },
-      .schema = schema};
+      .make_schema = schema};
   return kCodec;
 }
 
@@ -245,9 +245,9 @@ const Codec& nullable_object_codec() {
         TRY(static_cast<T*>(out)->*pointer, from_json<Object>(input, mode, name));
         return {};
       },
-      .schema =
+      .make_schema =
           [](json::object& named_schemas) {
-            json::object schema = get_codec(TypeTag<Object>()).schema(named_schemas);
+            json::object schema = get_codec(TypeTag<Object>()).make_schema(named_schemas);
             schema["type"] = json::array{"object", "null"};
             return schema;
           }};

@@ -11,8 +11,8 @@ namespace cc::contract {
 namespace {
 
 Result<> validate_page(const PageRequest& page) {
-  if (page.limit >= 1 && page.limit <= PageRequest::kMaxItems) return {};
-  return fail(errors::LimitParameterOutOfRange{.limit = page.limit, .max = PageRequest::kMaxItems});
+  if (page.limit >= 1 && page.limit <= PageRequest::kMaxLimit) return {};
+  return fail(errors::LimitParameterOutOfRange{.limit = page.limit, .max = PageRequest::kMaxLimit});
 }
 
 }  // namespace
@@ -23,7 +23,7 @@ const Codec& get_codec(TypeTag<ConfigAddress>) {
 
 const Codec& get_codec(TypeTag<Format>) {
   return open_enum_codec<parse_format, Format::text>([](json::object& named_schemas) {
-    return enum_schema(named_schemas, "Format",
+    return make_enum_schema(named_schemas, "Format",
                         "The format of the content. All formats except text are validated before publishing.",
                         enum_names(Format::env));
   });
@@ -35,7 +35,7 @@ const Codec& get_codec(TypeTag<std::chrono::milliseconds>) {
                    [](std::int64_t count) { return Result<milliseconds>(count); }>();
 }
 
-const RecordDescriptor& address_path_params() {
+const RecordDescriptor& address_path_descriptor() {
   static const RecordDescriptor kDescriptor = with_validator<ConfigAddress, validate>(make_record(
       TypeTag<ConfigAddress>(), {}, environment_path_param<&ConfigAddress::environment>(),
       application_path_param<&ConfigAddress::application>(), cluster_path_param<&ConfigAddress::cluster>(),
@@ -47,7 +47,7 @@ const RecordDescriptor& address_path_params() {
 }
 
 RecordDescriptor describe(TypeTag<ConfigRequest> tag) {
-  return make_record(tag, {}, flattened_member<&ConfigRequest::address>(address_path_params()));
+  return make_record(tag, {}, flattened_member<&ConfigRequest::address>(address_path_descriptor()));
 }
 
 RecordDescriptor describe(TypeTag<Precondition> tag) {

@@ -16,7 +16,7 @@ const Codec& get_codec(TypeTag<Format>);
 const Codec& get_codec(TypeTag<std::chrono::milliseconds>);  // their number
 
 // For flat(): a ConfigAddress as the parameters {env}/{app}/{cluster}/{name...}.
-const RecordDescriptor& address_path_params();
+const RecordDescriptor& address_path_descriptor();
 
 // A request with only that.
 struct ConfigRequest {
@@ -89,7 +89,7 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item);
 template <HasDescriptor T>
 RecordDescriptor describe(TypeTag<Page<T>> tag) {
   return make_record(tag, make_page_metadata(get_descriptor<T>()), member<&Page<T>::items>("items"),
-                member<&Page<T>::next>("next", "The cursor for the next page").omit_empty(), ignored_member<&Page<T>::remaining>(),
+                member<&Page<T>::next_cursor>("next", "The cursor for the next page").omit_empty(), ignored_member<&Page<T>::unscanned_count>(),
                 ignored_member<&Page<T>::secrets_skipped>());
 }
 

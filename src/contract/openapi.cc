@@ -31,7 +31,7 @@ json::array build_parameters(const OperationInfo& operation, json::object& named
     for (const auto& [field, value] : bind_fields(location, operation.request_descriptor(), nullptr)) {
       json::object parameter{{"name", field.name}, {"in", location_name}, {"description", field.description}};
       if (field.presence == FieldDescriptor::Presence::required) parameter["required"] = true;
-      parameter["schema"] = field_schema(field, named_schemas);
+      parameter["schema"] = make_field_schema(field, named_schemas);
       if (!field.example.empty()) parameter["example"] = json::parse(field.example);
       parameters.push_back(std::move(parameter));
     }
@@ -61,27 +61,27 @@ json::value build_request_body(const OperationInfo& operation, json::object& nam
     return bound.field.presence == FieldDescriptor::Presence::required || bound.field.presence == FieldDescriptor::Presence::nullable;
   });
   return json::object{{"required", required},
-                      {"content", json_content(record_schema(request, named_schemas), record_example(request))}};
+                      {"content", json_content(make_record_schema(request, named_schemas), make_record_example(request))}};
 }
 
-json::object build_success_response(const OperationInfo& operation, const SuccessResponse& success, json::object& named_schemas) {
+json::object build_success_response(const OperationInfo& operation, const ResponseSpec& success, json::object& named_schemas) {
   json::object headers;
   std::string names = "X-Request-Id ";
   if ((operation.features & kIdempotencyKey) != 0) names += "X-Config-Repeated ";
   if ((operation.features & kEmergency) != 0) names += "X-Config-Abandoned ";
-  if ((operation.features & kConsistency) != 0 || operation.if_stale == StaleNodePolicy::serve_stale) names += "X-Config-Stale ";
-  names += success.headers;
+  if ((operation.features & kConsistency) != 0 || operation.stale_policy == StaleNodePolicy::serve_stale) names += "X-Config-Stale ";
+  names += success.header_names;
   for (const std::string_view name : split(trim(names), ' '))
     headers[name] = make_component_ref("headers", name);
   json::object response{{"description", success.description}, {"headers", std::move(headers)}};
   const auto body_codec = success.response_codec != nullptr ? success.response_codec : operation.response_codec;
-  if (!success.content.empty()) {
-    response["content"] = json::parse(success.content);
+  if (!success.content_spec.empty()) {
+    response["content"] = json::parse(success.content_spec);
   } else if (body_codec != nullptr && success.status != 204 && success.status != 304) {
     const Codec& codec = body_codec();
-    const json::value default_example = codec.example != nullptr ? codec.example() : json::value();
+    const json::value default_example = codec.make_example != nullptr ? codec.make_example() : json::value();
     response["content"] =
-        json_content(codec.schema(named_schemas), success.example.empty() ? default_example : json::parse(success.example));
+        json_content(codec.make_schema(named_schemas), success.example.empty() ? default_example : json::parse(success.example));
   }
   return response;
 }
@@ -91,7 +91,7 @@ std::set<unsigned> error_statuses(const OperationInfo& operation) {
   if (operation.auth != AuthPolicy::none) statuses.insert({401, 403, 429});
   if (!operation.raw_body_spec.empty() || has_json_body(operation)) statuses.insert({408, 413});
   if ((operation.features & kIdempotencyKey) != 0) statuses.insert(422);
-  statuses.insert(operation.extra_errors.begin(), operation.extra_errors.end());
+  statuses.insert(operation.extra_statuses.begin(), operation.extra_statuses.end());
   for (const unsigned status : operation.excluded_statuses)
     statuses.erase(status);
   return statuses;
@@ -119,12 +119,12 @@ json::object build_operation(const OperationInfo& operation, json::object& named
       responses[std::to_string(status)] = make_component_ref("responses", status == 404 ? operation.not_found_response : name);
   if ((operation.features & kDryRun) != 0 && std::ranges::count(operation.excluded_statuses, 204U) == 0)
     responses["204"] = make_component_ref("responses", "WouldBeAccepted");
-  for (const SuccessResponse& success : operation.successes) {
+  for (const ResponseSpec& success : operation.responses) {
     if (success.status != 0) responses[std::to_string(success.status)] = build_success_response(operation, success, named_schemas);
   }
   out["responses"] = sort_by_key(responses);
   for (const auto describe_schema : operation.referenced_codecs)
-    if (describe_schema != nullptr) describe_schema().schema(named_schemas);
+    if (describe_schema != nullptr) describe_schema().make_schema(named_schemas);
   if (operation.auth == AuthPolicy::none) out["security"] = json::array();
   if (operation.auth == AuthPolicy::allow_anonymous_read) out["security"] = json::parse(R"([{"bearer": []}, {}])");
   return out;

@@ -13,9 +13,9 @@ inline constexpr Operation<Empty, RawResponse> kReadOpenApi{
      .tag = "Node",
      .summary = "This document",
      .auth = AuthPolicy::none,
-     .successes = {{{.status = 200,
+     .responses = {{{.status = 200,
                      .description = "OpenAPI 3.1",
-                     .content =
+                     .content_spec =
                          R"({"application/json": {"schema": {"type": "object"}, "example": {"openapi": "3.1.0"}}})"}}},
      .excluded_statuses = {504}}};
 

@@ -15,12 +15,12 @@ bool has_json_body(const OperationInfo& operation) {
   return !bind_fields(FieldDescriptor::Location::body, operation.request_descriptor(), nullptr).empty();
 }
 
-Result<> decode_parameter(const BoundField& bound, const std::optional<std::string>& text) {
-  const FieldDescriptor& field = bound.field;
+Result<> decode_parameter(const BoundField& bound_field, const std::optional<std::string>& text) {
+  const FieldDescriptor& field = bound_field.field;
   if (!text && field.presence == FieldDescriptor::Presence::required) return fail(errors::MissingParameter{.name = field.name});
   if (!text) return {};
   if (field.codec == &default_codec<std::string>()) {  // most are texts, and each publish has four
-    *static_cast<std::string*>(bound.value) = *text;
+    *static_cast<std::string*>(bound_field.value) = *text;
     return {};
   }
   json::value value(*text);
@@ -30,11 +30,11 @@ Result<> decode_parameter(const BoundField& bound, const std::optional<std::stri
     if (*text != "true" && *text != "false") return fail(errors::ParameterIsNoFlag{.name = field.name, .value = *text});
     value = *text == "true";
   }
-  return decode_value(*field.codec, value, bound.value, field.name, DecodeMode::strict);
+  return decode_value(*field.codec, value, bound_field.value, field.name, DecodeMode::strict);
 }
 
-std::optional<std::string> encode_parameter(const BoundField& bound) {
-  const auto value = encode_field(bound);
+std::optional<std::string> encode_parameter(const BoundField& bound_field) {
+  const auto value = encode_field(bound_field);
   if (!value) return std::nullopt;
   return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
 }

@@ -49,12 +49,12 @@ const Codec& default_codec() {
   return get_codec(TypeTag<T>());
 }
 
-struct SuccessResponse {
+struct ResponseSpec {
   unsigned status = 0;  // 0: no entry
   std::string_view description;
-  std::string_view headers{};           // further ones of openapi_common.json, separated by spaces
+  std::string_view header_names{};           // further ones of openapi_common.json, separated by spaces
   std::string_view example{};           // JSON; default: that of the response's record
-  std::string_view content{};           // of a Raw response: OpenAPI's "content", as JSON
+  std::string_view content_spec{};           // of a Raw response: OpenAPI's "content", as JSON
   const Codec& (*response_codec)() = nullptr;  // in place of that: default_codec<T> of the record with this status
 };
 
@@ -64,14 +64,14 @@ struct OperationInfo {
   std::string_view id, tag, summary, description;
   unsigned features = 0;
   AuthPolicy auth = AuthPolicy::required;
-  StaleNodePolicy if_stale = StaleNodePolicy::wait;
+  StaleNodePolicy stale_policy = StaleNodePolicy::wait;
   std::string_view raw_body_spec;  // of a raw request: OpenAPI's "requestBody", as JSON
-  std::array<SuccessResponse, 3> successes{};
+  std::array<ResponseSpec, 3> responses{};
   // The usual errors are 400, 414, 431, 500, 503 and 504; with a login 401, 403 and 429; with a body 408 and 413.
-  std::array<unsigned, 5> extra_errors{}, excluded_statuses{};
+  std::array<unsigned, 5> extra_statuses{}, excluded_statuses{};
   std::string_view not_found_response = "NotFound";  // the response of openapi_common.json for 404
 
-  std::array<const Codec& (*)(), 4> referenced_codecs{};  // default_codec<T> of the records that `raw_body_spec` and SuccessResponse::content refer to
+  std::array<const Codec& (*)(), 4> referenced_codecs{};  // default_codec<T> of the records that `raw_body_spec` and ResponseSpec::content_spec refer to
 
   // Set by Operation.
   const RecordDescriptor& (*request_descriptor)() = nullptr;
@@ -91,15 +91,15 @@ struct Operation : OperationInfo {
 
 // Whether only a node that is current handles it.
 constexpr bool requires_up_to_date_node(const OperationInfo& operation) {
-  return operation.method != Method::get && operation.method != Method::head && operation.if_stale == StaleNodePolicy::wait;
+  return operation.method != Method::get && operation.method != Method::head && operation.stale_policy == StaleNodePolicy::wait;
 }
 
 // Whether the request has members, and so a JSON body.
 bool has_json_body(const OperationInfo& operation);
 
 // Reads a parameter from its text. Errors: invalid_argument, with its name.
-Result<> decode_parameter(const BoundField& bound, const std::optional<std::string>& text);
+Result<> decode_parameter(const BoundField& bound_field, const std::optional<std::string>& text);
 // The reverse. nullopt: it is not sent.
-std::optional<std::string> encode_parameter(const BoundField& bound);
+std::optional<std::string> encode_parameter(const BoundField& bound_field);
 
 }  // namespace cc::contract

@@ -14,10 +14,10 @@ constexpr std::size_t kTypicalFieldCount = 16;
 
 void collect_fields(FieldDescriptor::Location location, const RecordDescriptor& descriptor, void* value, std::vector<BoundField>& out) {
   for (const FieldDescriptor& field : descriptor.fields) {
-    if (field.flattened == nullptr && field.location != location) continue;
+    if (field.flattened_record == nullptr && field.location != location) continue;
     void* const member = value != nullptr ? field.get_member(value) : nullptr;
-    if (field.flattened != nullptr) {
-      collect_fields(location, *field.flattened, member, out);
+    if (field.flattened_record != nullptr) {
+      collect_fields(location, *field.flattened_record, member, out);
     } else {
       if (out.empty()) out.reserve(kTypicalFieldCount);
       out.push_back({field, member});
@@ -54,15 +54,15 @@ std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const Re
 
 Result<> run_validators(const RecordDescriptor& descriptor, const void* value) {
   for (const FieldDescriptor& field : descriptor.fields)
-    if (field.flattened != nullptr) TRYV(run_validators(*field.flattened, field.get_member(const_cast<void*>(value))));
+    if (field.flattened_record != nullptr) TRYV(run_validators(*field.flattened_record, field.get_member(const_cast<void*>(value))));
   return descriptor.validate != nullptr ? descriptor.validate(value) : Result<>();
 }
 
-std::optional<json::value> encode_field(const BoundField& bound) {
-  const Codec& codec = *bound.field.codec;
-  if (bound.field.presence != FieldDescriptor::Presence::omit_empty) return codec.encode(bound.value);
-  if (codec.is_set != nullptr && !codec.is_set(bound.value)) return std::nullopt;
-  json::value encoded = codec.encode(bound.value);
+std::optional<json::value> encode_field(const BoundField& bound_field) {
+  const Codec& codec = *bound_field.field.codec;
+  if (bound_field.field.presence != FieldDescriptor::Presence::omit_empty) return codec.encode(bound_field.value);
+  if (codec.is_set != nullptr && !codec.is_set(bound_field.value)) return std::nullopt;
+  json::value encoded = codec.encode(bound_field.value);
   if (codec.is_set == nullptr && is_empty_value(encoded)) return std::nullopt;
   return encoded;
 }
@@ -95,8 +95,8 @@ Result<> decode_record(const RecordDescriptor& descriptor, const json::value& in
   return mode == DecodeMode::strict ? run_validators(descriptor, out) : Result<>();
 }
 
-json::object field_schema(const FieldDescriptor& field, json::object& named_schemas) {
-  json::object schema = field.codec->schema(named_schemas);
+json::object make_field_schema(const FieldDescriptor& field, json::object& named_schemas) {
+  json::object schema = field.codec->make_schema(named_schemas);
   if (!field.schema_keywords.empty()) {
     const json::value schema_keywords = json::parse(field.schema_keywords);
     for (const auto& keyword : schema_keywords.as_object())
@@ -115,11 +115,11 @@ json::object add_named_schema(json::object& named_schemas, std::string_view name
   return {{"$ref", fmt::format("#/components/schemas/{}", name)}};
 }
 
-json::object record_schema(const RecordDescriptor& descriptor, json::object& named_schemas) {
+json::object make_record_schema(const RecordDescriptor& descriptor, json::object& named_schemas) {
   json::object properties;
   json::array required;
   for (const auto& [field, value] : bind_fields(FieldDescriptor::Location::body, descriptor, nullptr)) {
-    json::object property = field_schema(field, named_schemas);
+    json::object property = make_field_schema(field, named_schemas);
     if (!field.description.empty()) property["description"] = field.description;
     properties[field.name] = std::move(property);
     if (field.presence == FieldDescriptor::Presence::required || field.presence == FieldDescriptor::Presence::nullable)
@@ -132,7 +132,7 @@ json::object record_schema(const RecordDescriptor& descriptor, json::object& nam
   return descriptor.metadata.name.empty() ? schema : add_named_schema(named_schemas, descriptor.metadata.name, std::move(schema));
 }
 
-json::value record_example(const RecordDescriptor& descriptor) {
+json::value make_record_example(const RecordDescriptor& descriptor) {
   return descriptor.metadata.example.empty() ? json::value() : json::parse(descriptor.metadata.example);
 }
 

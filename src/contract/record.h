@@ -32,7 +32,7 @@ struct FieldDescriptor {
   std::string_view schema_keywords;  // JSON: further keywords of its schema
   std::string_view example;   // JSON: of a parameter
   const Codec* codec = nullptr;
-  const RecordDescriptor* flattened = nullptr;
+  const RecordDescriptor* flattened_record = nullptr;
   void* (*get_member)(void* owner) = nullptr;  // the member of this struct
 };
 
@@ -172,7 +172,7 @@ FieldBuilder<detail::OwnerType<pointer>> ignored_member() {
 // The fields of a member, as if they were fields of its owner. `descriptor`: another one than that of its type.
 template <auto pointer>
 FieldBuilder<detail::OwnerType<pointer>> flattened_member(const RecordDescriptor& descriptor) {
-  return {{.flattened = &descriptor, .get_member = detail::access_member<pointer>}};
+  return {{.flattened_record = &descriptor, .get_member = detail::access_member<pointer>}};
 }
 template <auto pointer>
 auto flattened_member() {
@@ -182,7 +182,7 @@ auto flattened_member() {
 // The same for a base.
 template <class Base, class Owner>
 FieldBuilder<Owner> base_fields(TypeTag<Owner>) {
-  return {{.flattened = &get_descriptor<Base>(),
+  return {{.flattened_record = &get_descriptor<Base>(),
            .get_member = [](void* owner) -> void* { return static_cast<Base*>(static_cast<Owner*>(owner)); }}};
 }
 
@@ -211,9 +211,9 @@ std::vector<BoundField> bind_fields(FieldDescriptor::Location location, const Re
 // Runs the checks of the table and of its flattened members.
 Result<> run_validators(const RecordDescriptor& descriptor, const void* value);
 // The JSON of the member; nullopt if its presence leaves it out.
-std::optional<json::value> encode_field(const BoundField& bound);
+std::optional<json::value> encode_field(const BoundField& bound_field);
 // The field's schema, without its description.
-json::object field_schema(const FieldDescriptor& field, json::object& named_schemas);
+json::object make_field_schema(const FieldDescriptor& field, json::object& named_schemas);
 // Returns the reference to it.
 json::object add_named_schema(json::object& named_schemas, std::string_view name, json::object schema);
 LocalizedMessage describe_kind(Codec::Kind kind);  // "a string"
@@ -222,8 +222,8 @@ LocalizedMessage describe_kind(Codec::Kind kind);  // "a string"
 Result<> decode_members(const RecordDescriptor& descriptor, const json::object& input, void* out, DecodeMode mode);
 Result<> decode_record(const RecordDescriptor& descriptor, const json::value& input, void* out, DecodeMode mode);
 json::value encode_record(const RecordDescriptor& descriptor, const void* value);
-json::object record_schema(const RecordDescriptor& descriptor, json::object& named_schemas);
-json::value record_example(const RecordDescriptor& descriptor);  // null if it has none
+json::object make_record_schema(const RecordDescriptor& descriptor, json::object& named_schemas);
+json::value make_record_example(const RecordDescriptor& descriptor);  // null if it has none
 
 template <HasDescriptor T>
 const Codec& get_codec(TypeTag<T>) {
@@ -231,8 +231,8 @@ const Codec& get_codec(TypeTag<T>) {
                               .encode = [](const void* value) { return encode_record(get_descriptor<T>(), value); },
                               .decode = [](const json::value& input, void* out, std::string_view,
                                          DecodeMode mode) { return decode_record(get_descriptor<T>(), input, out, mode); },
-                              .schema = [](json::object& named_schemas) { return record_schema(get_descriptor<T>(), named_schemas); },
-                              .example = [] { return record_example(get_descriptor<T>()); }};
+                              .make_schema = [](json::object& named_schemas) { return make_record_schema(get_descriptor<T>(), named_schemas); },
+                              .make_example = [] { return make_record_example(get_descriptor<T>()); }};
   return kCodec;
 }
 

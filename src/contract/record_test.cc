@@ -79,15 +79,15 @@ TEST(Record, AnErrorNamesThePositionInAList) {
 
 TEST(Record, OnlyAClientAcceptsAWordOfANewerServer) {
   EXPECT_EQ(from_json<Role>("gardener", DecodeMode::lenient).value(), Role::unknown);
-  EXPECT_EQ(from_json<Delivery::State>("dropped", DecodeMode::lenient).value(), Delivery::State::unknown);
+  EXPECT_EQ(from_json<NotificationDelivery::State>("dropped", DecodeMode::lenient).value(), NotificationDelivery::State::unknown);
   EXPECT_FALSE(from_json<Role>("gardener", DecodeMode::strict));
   EXPECT_FALSE(from_json<Role>("unknown", DecodeMode::strict));
-  EXPECT_FALSE(from_json<Delivery::State>("dropped", DecodeMode::strict));
+  EXPECT_FALSE(from_json<NotificationDelivery::State>("dropped", DecodeMode::strict));
 }
 
 TEST(Record, DescribesItself) {
   json::object named_schemas;
-  EXPECT_EQ(json::value(get_codec(TypeTag<Machine>()).schema(named_schemas)), json::parse(R"({
+  EXPECT_EQ(json::value(get_codec(TypeTag<Machine>()).make_schema(named_schemas)), json::parse(R"({
     "type": "object", "required": ["name", "owner"], "properties": {
       "name": {"type": "string", "description": "Its name"}, "weight": {"type": "integer", "minimum": 0},
       "parts": {"type": "array", "items": {"$ref": "#/components/schemas/Part"}},

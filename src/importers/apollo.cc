@@ -34,7 +34,7 @@ Result<ImportedConfigs> read_admin_service(const SourceOptions& options) {
   std::erase_if(result.configs, [&](const SourceConfig& config) {
     return config.application != options.target.shared_application && !is_application_selected(options, config.application);
   });
-  TRYV(server.fetch_configs(result.configs, [&](const SourceConfig&) { return options.with_history; }));
+  TRYV(server.fetch_configs(result.configs, [&](const SourceConfig&) { return options.include_history; }));
   return result;
 }
 
@@ -95,7 +95,7 @@ class OpenApiReader {
       TRY(const json::value release, fetch_apollo_json(server_, path + "/releases/latest"));
       set_apollo_release(config, items, release);
       TRY(const json::value branch, fetch_apollo_json(server_, path + "/branches"));
-      if (branch.is_object()) config.unsupported.emplace_back(errors::ImportGrayFromPortal{});
+      if (branch.is_object()) config.unsupported_features.emplace_back(errors::ImportGrayFromPortal{});
       result_.configs.push_back(std::move(config));
     }
     return {};
@@ -125,7 +125,7 @@ class OpenApiReader {
 };
 
 Result<ImportedConfigs> read_apollo_server(const SourceOptions& options) {
-  TRY(SourceClient server, SourceClient::make(options.url, options.ca_file));
+  TRY(SourceClient server, SourceClient::create(options.url, options.ca_file));
   if (!options.token.empty()) server.add_header("Authorization", options.token);
   TRY(const http::ClientResponse portal, server.send("GET", "/openapi/v1/apps"));
   if (portal.status == 401 || portal.status == 403 || portal.status == 302)
@@ -169,12 +169,12 @@ Result<ImportedConfigs> read_apollo_export(const SourceOptions& options, std::ve
 
 }  // namespace
 
-Result<ImportedConfigs> read_apollo(const SourceOptions& options, std::vector<ZipEntry> files) {
+Result<ImportedConfigs> read_apollo_configs(const SourceOptions& options, std::vector<ZipEntry> files) {
   if (options.url.empty()) return read_apollo_export(options, std::move(files));
   TRY(ImportedConfigs result, read_apollo_server(options));
   std::vector<std::string> edited;
   for (const SourceConfig& config : result.configs) {
-    if (config.draft) edited.push_back(config.source_name);
+    if (config.draft_content) edited.push_back(config.source_name);
   }
   if (!edited.empty()) {
     result.notes.emplace_back(errors::ImportNoteUnreleasedChanges{

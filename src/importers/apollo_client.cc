@@ -60,13 +60,13 @@ void collect_strings(const json::value& rule, std::string_view member, std::set<
 // Reads one namespace.
 class NamespaceReader {
  public:
-  NamespaceReader(SourceClient& server, SourceConfig& config)
-      : server_(server), config_(config), names_(split(config.source_name, '+')), description_(config.release.comment) {}
+  NamespaceReader(SourceClient& client, SourceConfig& config)
+      : client_(client), config_(config), names_(split(config.source_name, '+')), description_(config.release.comment) {}
 
   Result<> read(const HistoryFilter& needs_history) {
-    TRY(const json::value items, server_.get_json(path() + "/items", kApolloAccessAdvice));
+    TRY(const json::value items, client_.get_json(path() + "/items", kApolloAccessAdvice));
     const auto parsed = parse_apollo_items(json::serialize(items));
-    TRY(const json::value release, fetch_apollo_json(server_, path() + "/releases/latest"));
+    TRY(const json::value release, fetch_apollo_json(client_, path() + "/releases/latest"));
     items_ = parsed ? *parsed : released_items(release);
     set_apollo_release(config_, items_, release);
     if (config_.is_released && needs_history(config_)) TRYV(read_history(string_field(release, "id")));
@@ -89,7 +89,7 @@ class NamespaceReader {
     bool is_before_current = false;
     for (std::size_t page = 0; page * kApolloPageSize < kMaxHistoryReleases; ++page) {
       TRY(const json::value releases,
-          fetch_apollo_json(server_, fmt::format("{}/releases/all?page={}&size={}", path(), page, kApolloPageSize)));
+          fetch_apollo_json(client_, fmt::format("{}/releases/all?page={}&size={}", path(), page, kApolloPageSize)));
       for (const json::value& entry : array_or_empty(releases)) {
         const bool is_abandoned = bool_field(entry, "isAbandoned", "abandoned");
         if (string_field(entry, "id") == current) {
@@ -120,18 +120,18 @@ class NamespaceReader {
   // A branch is a cluster, whose release has all keys. It reaches no client without a release and a rule.
   Result<> read_gray_release() {
     std::vector<SourceGrayRelease>& grays = config_.gray_releases.emplace();
-    TRY(const json::value branch, fetch_apollo_json(server_, path() + "/branches"));
+    TRY(const json::value branch, fetch_apollo_json(client_, path() + "/branches"));
     if (!branch.is_object()) return {};
     const std::string name = string_field(branch, "clusterName");
-    TRY(const json::value release, fetch_apollo_json(server_, cluster_path(name) + "/releases/latest"));
+    TRY(const json::value release, fetch_apollo_json(client_, cluster_path(name) + "/releases/latest"));
     TRY(const json::value rules,
-        fetch_apollo_json(server_, fmt::format("{}/branches/{}/rules", path(), percent_encode(name))));
+        fetch_apollo_json(client_, fmt::format("{}/branches/{}/rules", path(), percent_encode(name))));
     if (!release.is_object()) return {};
     const bool is_public = config_.application != names_.front();
     std::optional<SourceGrayRelease> gray = is_public ? parse_application_gray(rules) : parse_instance_gray(rules);
     if (!gray) return {};
     if (!config_.is_released) {
-      config_.unsupported.emplace_back(errors::ImportGrayWithoutRelease{});
+      config_.unsupported_features.emplace_back(errors::ImportGrayWithoutRelease{});
       return {};
     }
     gray->name = "apollo";
@@ -162,7 +162,7 @@ class NamespaceReader {
       if (instances.contains("*")) {
         labels.insert("application=" + string_field(rule, "clientAppId"));
       } else if (!instances.empty()) {
-        config_.unsupported.emplace_back(errors::ImportGrayTooNarrow{});
+        config_.unsupported_features.emplace_back(errors::ImportGrayTooNarrow{});
         return std::nullopt;
       }
     }
@@ -170,25 +170,25 @@ class NamespaceReader {
     return SourceGrayRelease{.labels = {labels.begin(), labels.end()}};
   }
 
-  SourceClient& server_;
+  SourceClient& client_;
   SourceConfig& config_;
   std::vector<std::string_view> names_;  // application, cluster, namespace; Apollo allows no '+' in them
   std::string description_;
   std::vector<ApolloItem> items_;
 };
 
-Result<> list_namespaces(SourceClient& server, ApolloApplication& application) {
+Result<> list_namespaces(SourceClient& client, ApolloApplication& application) {
   const std::string base = "/apps/" + percent_encode(application.id);
-  TRY(const json::value app_namespaces, server.get_json(base + "/appnamespaces", kApolloAccessAdvice));
+  TRY(const json::value app_namespaces, client.get_json(base + "/appnamespaces", kApolloAccessAdvice));
   std::map<std::string, json::value> definitions;
   for (const json::value& entry : array_or_empty(app_namespaces))
     definitions.emplace(string_field(entry, "name"), entry);
-  TRY(const json::value clusters, server.get_json(base + "/clusters", kApolloAccessAdvice));
+  TRY(const json::value clusters, client.get_json(base + "/clusters", kApolloAccessAdvice));
   for (const json::value& entry : array_or_empty(clusters)) {
     const std::string cluster = string_field(entry, "name");
-    application.clusters.emplace(cluster, string_field(entry, "comment"));
+    application.cluster_descriptions.emplace(cluster, string_field(entry, "comment"));
     TRY(const json::value namespaces,
-        server.get_json(fmt::format("{}/clusters/{}/namespaces", base, percent_encode(cluster)), kApolloAccessAdvice));
+        client.get_json(fmt::format("{}/clusters/{}/namespaces", base, percent_encode(cluster)), kApolloAccessAdvice));
     for (const json::value& namespace_entry : array_or_empty(namespaces)) {
       const std::string name = string_field(namespace_entry, "namespaceName");
       application.namespaces.push_back(parse_apollo_namespace(cluster, name, definitions[name]));
@@ -199,8 +199,8 @@ Result<> list_namespaces(SourceClient& server, ApolloApplication& application) {
 
 }  // namespace
 
-Result<json::value> fetch_apollo_json(SourceClient& server, const std::string& path) {
-  TRY(const std::optional<std::string> text, server.try_get(path, kApolloAccessAdvice));
+Result<json::value> fetch_apollo_json(SourceClient& client, const std::string& path) {
+  TRY(const std::optional<std::string> text, client.try_get(path, kApolloAccessAdvice));
   if (!text || trim(*text).empty()) return json::value();
   boost::system::error_code parse_error;
   json::value value = json::parse(*text, parse_error);
@@ -241,7 +241,7 @@ std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>
 
 void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const json::value& release) {
   const std::vector<ApolloItem> released = released_items(release);
-  if (to_value_map(items) != to_value_map(released)) config.draft = render_items(config, items);
+  if (to_value_map(items) != to_value_map(released)) config.draft_content = render_items(config, items);
   config.is_released = release.is_object();
   config.content = render_items(config, merge_apollo_comments(items, released));
   const std::string description = std::exchange(config.release, parse_release_metadata(release)).comment;
@@ -249,12 +249,12 @@ void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& ite
 }
 
 Result<ApolloClient> ApolloClient::connect(const SourceOptions& options) {
-  TRY(SourceClient server, SourceClient::make(options.url, options.ca_file));
-  if (!options.token.empty()) server.add_header("Authorization", options.token);
-  TRY(const std::optional<json::value> services, server.try_get_json("/services/admin"));
-  if (!services) return ApolloClient(std::move(server));
+  TRY(SourceClient client, SourceClient::create(options.url, options.ca_file));
+  if (!options.token.empty()) client.add_header("Authorization", options.token);
+  TRY(const std::optional<json::value> services, client.try_get_json("/services/admin"));
+  if (!services) return ApolloClient(std::move(client));
   if (array_or_empty(*services).empty()) return fail(errors::ApolloAdminServiceMissing{});
-  TRY(SourceClient admin, SourceClient::make(string_field(array_or_empty(*services).front(), "homepageUrl"), options.ca_file));
+  TRY(SourceClient admin, SourceClient::create(string_field(array_or_empty(*services).front(), "homepageUrl"), options.ca_file));
   if (!options.token.empty()) admin.add_header("Authorization", options.token);
   return ApolloClient(std::move(admin));
 }
@@ -263,7 +263,7 @@ Result<std::vector<ApolloApplication>> ApolloClient::list_applications() {
   std::vector<ApolloApplication> out;
   for (std::size_t page = 0; out.size() == page * kApolloPageSize; ++page) {
     TRY(const json::value listed,
-        server_.get_json(fmt::format("/apps?page={}&size={}", page, kApolloPageSize), kApolloAccessAdvice));
+        client_.get_json(fmt::format("/apps?page={}&size={}", page, kApolloPageSize), kApolloAccessAdvice));
     for (const json::value& entry : array_or_empty(listed)) {
       out.push_back({.id = string_field(entry, "appId"),
                      .name = string_field(entry, "name"),
@@ -272,7 +272,7 @@ Result<std::vector<ApolloApplication>> ApolloClient::list_applications() {
                      .department = string_field(entry, "orgName")});
     }
   }
-  TRYV(read_in_parallel(server_, out.size(),
+  TRYV(read_in_parallel(client_, out.size(),
                         [&](SourceClient& worker, std::size_t index) { return list_namespaces(worker, out[index]); }));
   return out;
 }
@@ -280,19 +280,19 @@ Result<std::vector<ApolloApplication>> ApolloClient::list_applications() {
 Result<ClientAuthInfo> ApolloClient::fetch_client_auth(const std::string& application) {
   // Not fetch_apollo_json(): an application must not count as open because its list is missing.
   const std::string path = fmt::format("/apps/{}/accesskeys", percent_encode(application));
-  TRY(const json::value keys, server_.get_json(path, kApolloAccessAdvice));
+  TRY(const json::value keys, client_.get_json(path, kApolloAccessAdvice));
   if (!keys.is_array()) return fail(errors::ImportResponseNotJson{.url = path});
   ClientAuthInfo enforcing, observing{.needs_credential = false};
   for (const json::value& entry : keys.get_array()) {
     if (string_field(entry, "enabled") != "true") continue;
     (string_field(entry, "mode") == "1" ? observing : enforcing)
-        .secrets.emplace(string_field(entry, "id"), string_field(entry, "secret"));
+        .secrets_by_key_id.emplace(string_field(entry, "id"), string_field(entry, "secret"));
   }
-  return enforcing.secrets.empty() ? observing : enforcing;
+  return enforcing.secrets_by_key_id.empty() ? observing : enforcing;
 }
 
 Result<> ApolloClient::fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const {
-  return read_in_parallel(server_, configs.size(), [&](SourceClient& worker, std::size_t index) {
+  return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
     return NamespaceReader(worker, configs[index]).read(needs_history);
   });
 }

@@ -26,14 +26,14 @@ struct ApolloNamespace {
 
 struct ApolloApplication {
   std::string id, name, owner, department_id, department;
-  std::map<std::string, std::string> clusters{};  // with their descriptions
+  std::map<std::string, std::string> cluster_descriptions{};  // with their descriptions
   std::vector<ApolloNamespace> namespaces{};
 };
 
 // What the clients of an application need.
 struct ClientAuthInfo {
   bool needs_credential = true;
-  std::map<std::string, std::string> secrets{};  // of Apollo's valid access keys, by their ID
+  std::map<std::string, std::string> secrets_by_key_id{};  // of Apollo's valid access keys, by their ID
 };
 
 class ApolloClient {
@@ -47,8 +47,8 @@ class ApolloClient {
   Result<> fetch_configs(std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
 
  private:
-  explicit ApolloClient(SourceClient server) : server_(std::move(server)) {}
-  SourceClient server_;
+  explicit ApolloClient(SourceClient client) : client_(std::move(client)) {}
+  SourceClient client_;
 };
 
 // `definition` has the format, the comment and isPublic. Without a format, the name decides.
@@ -60,6 +60,6 @@ std::vector<SourceConfig> to_source_configs(const std::vector<ApolloApplication>
 // Sets content, release and draft. `release` is null if there is none.
 void set_apollo_release(SourceConfig& config, const std::vector<ApolloItem>& items, const boost::json::value& release);
 // Null for 404, and for the empty body that Apollo sends for what does not exist.
-Result<boost::json::value> fetch_apollo_json(SourceClient& server, const std::string& path);
+Result<boost::json::value> fetch_apollo_json(SourceClient& client, const std::string& path);
 
 }  // namespace cc::importers

@@ -57,7 +57,7 @@ Result<std::vector<KvPair>> parse_kv_export(const std::vector<ZipEntry>& files) 
 }
 
 Result<std::vector<KvPair>> fetch_kv_pairs(const SourceOptions& options) {
-  TRY(SourceClient server, SourceClient::make(options.url, options.ca_file));
+  TRY(SourceClient server, SourceClient::create(options.url, options.ca_file));
   if (!options.token.empty()) server.add_header("X-Consul-Token", options.token);
   // One response contains one state of the store. `consistent` also includes the latest writes to other servers.
   const std::string path = fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(options.strip_prefix, true));
@@ -89,10 +89,10 @@ SourceConfig kv_pair_to_config(const KvPair& pair, std::string_view key, const I
 // The format of the document is a setting of the Spring application. YAML parses a document of properties as a single
 // text.
 bool is_yaml_document(const std::string& content) {
-  if (!check_format(Format::yaml, content)) return false;
-  const auto documents = flatten(Format::yaml, content);
+  if (!validate_syntax(Format::yaml, content)) return false;
+  const auto documents = flatten_config(Format::yaml, content);
   return documents && std::ranges::none_of(*documents, [](const FlatDocument& document) {
-           return std::ranges::any_of(document.keys, [](const FlatKey& key) { return key.key == "document"; });
+           return std::ranges::any_of(document.keys, [](const FlatKeyValue& key) { return key.key == "document"; });
          });
 }
 
@@ -146,7 +146,7 @@ std::string spring_directory(const std::vector<KvPair>& pairs, const SourceOptio
 
 }  // namespace
 
-Result<ImportedConfigs> read_consul(const SourceOptions& options, std::vector<ZipEntry> files) {
+Result<ImportedConfigs> read_consul_configs(const SourceOptions& options, std::vector<ZipEntry> files) {
   TRY(std::vector<KvPair> pairs, options.url.empty() ? parse_kv_export(files) : fetch_kv_pairs(options));
   std::erase_if(pairs, [&](const KvPair& pair) {
     return pair.key.ends_with('/') || !pair.key.starts_with(options.strip_prefix) || pair.key == options.strip_prefix;

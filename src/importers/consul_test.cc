@@ -23,7 +23,7 @@ std::vector<ZipEntry> make_export(const Pairs& pairs) {
 
 std::vector<std::string> import_consul_pairs(const Pairs& pairs, const SourceOptions& options = {}) {
   std::vector<std::string> out;
-  const auto found = read_source(SourceKind::consul, options, make_export(pairs));
+  const auto found = read_source_configs(SourceKind::consul, options, make_export(pairs));
   if (!found) return {found.error().message};
   for (const SourceConfig& config : found->configs)
     out.push_back(config.source_name + " -> " + config.path() + ": " + config.content);
@@ -61,7 +61,7 @@ TEST(Consul, ConvertsOnlyTheFolderOfSpring) {
 }
 
 TEST(Consul, RejectsOtherFiles) {
-  const auto found = read_source(SourceKind::consul, {}, {{.name = "x", .content = "{}"}});
+  const auto found = read_source_configs(SourceKind::consul, {}, {{.name = "x", .content = "{}"}});
   ASSERT_FALSE(found);
   EXPECT_THAT(found.error(), HasReason("not_consul_export"));
 }

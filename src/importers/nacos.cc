@@ -76,7 +76,7 @@ Result<std::vector<SourceConfig>> parse_nacos_export(std::vector<ZipEntry> files
   for (ZipEntry& file : files) {
     if (!file.name.contains('/')) continue;
     SourceConfig config{.source_name = file.name, .content = std::move(file.content), .format = format_from_extension(file.name)};
-    config.secret = is_encrypted_in_nacos(nacos_data_id(config));
+    config.is_secret = is_encrypted_in_nacos(nacos_data_id(config));
     if (const ManifestEntry* const listed = manifest.find(file.name)) {
       config.format = listed->format;
       config.declared_type = listed->declared_type;
@@ -130,14 +130,14 @@ Result<> read_nacos_server(const SourceOptions& options, const NameMappings& map
   for (const NacosConfigId& name : names)
     result.configs.push_back({.source_name = name.source_name()});
   TRYV(select_groups(options, mappings, result));
-  TRYV(server.fetch_configs(chosen.id, result.configs, [&](const SourceConfig&) { return options.with_history; }));
+  TRYV(server.fetch_configs(chosen.id, result.configs, [&](const SourceConfig&) { return options.include_history; }));
   std::erase_if(result.configs, [](const SourceConfig& config) { return !config.is_released; });
   return {};
 }
 
 }  // namespace
 
-Result<ImportedConfigs> read_nacos(const SourceOptions& options, std::vector<ZipEntry> files) {
+Result<ImportedConfigs> read_nacos_configs(const SourceOptions& options, std::vector<ZipEntry> files) {
   const ImportTarget& target = options.target;
   TRY(const NameMappings mappings, target.load_mappings());
   ImportedConfigs result;

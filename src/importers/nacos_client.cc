@@ -30,7 +30,7 @@ std::string id_or_public(const std::string& id) {
 Result<SourceClient> connect_anonymously(const SourceOptions& options) {
   const std::size_t host = options.url.find("://") + 3, slash = options.url.find('/', host);
   const bool has_path = slash != std::string::npos && slash + 1 < options.url.size();
-  return SourceClient::make(has_path ? options.url : options.url.substr(0, slash) + "/nacos", options.ca_file);
+  return SourceClient::create(has_path ? options.url : options.url.substr(0, slash) + "/nacos", options.ca_file);
 }
 
 // The answer without the envelope that some have. Null for 404 and for an empty body.
@@ -80,17 +80,17 @@ std::string undecrypted_data_key(const json::value& detail) {
 class NacosConfigReader {
  public:
   NacosConfigReader(SourceClient& server, bool is_nacos_3, const std::string& tenant, SourceConfig& config)
-      : server_(server), is_nacos_3_(is_nacos_3), tenant_(tenant), config_(config) {}
+      : client_(server), is_v3_(is_nacos_3), tenant_(tenant), config_(config) {}
 
   Result<> read(const HistoryFilter& needs_history) {
-    TRY(const json::value detail, fetch_nacos_json(server_, path("/v1/cs/configs?show=all&", "/v3/admin/cs/config?")));
+    TRY(const json::value detail, fetch_nacos_json(client_, path("/v1/cs/configs?show=all&", "/v3/admin/cs/config?")));
     config_.is_released = detail.is_object();
     if (!config_.is_released) return {};
     const std::string type = string_field(detail, "type"), tags = string_field(detail, "configTags");
     config_.content = string_field(detail, "content");
     config_.declared_type = type.empty() ? "text" : type;
     config_.encrypted_data_key = undecrypted_data_key(detail);
-    config_.secret = is_encrypted_in_nacos(nacos_data_id(config_));
+    config_.is_secret = is_encrypted_in_nacos(nacos_data_id(config_));
     config_.format =
         config_.encrypted_data_key.empty() ? detect_nacos_format(type, nacos_data_id(config_), config_.content) : Format::text;
     config_.release = {.author = string_field(detail, "createUser"),
@@ -99,18 +99,18 @@ class NacosConfigReader {
     Result<> result = read_history_and_grays(needs_history(config_));
     // A repetition would find the config unchanged, and not add its history. So a passing fault must stop the import.
     if (result || (result.error().code != Code::permission_denied && result.error().code != Code::not_found)) return result;
-    config_.unsupported.emplace_back(errors::ImportDetailsUnreadable{.cause = result.error()});
+    config_.unsupported_features.emplace_back(errors::ImportDetailsUnreadable{.cause = result.error()});
     return {};
   }
 
  private:
   std::string path(const char* v1_path, const char* v3_path) const {
-    return (is_nacos_3_ ? v3_path : v1_path) +
-           nacos_query(is_nacos_3_, tenant_, nacos_group(config_), nacos_data_id(config_));
+    return (is_v3_ ? v3_path : v1_path) +
+           nacos_query(is_v3_, tenant_, nacos_group(config_), nacos_data_id(config_));
   }
   Result<json::value> fetch_history_detail(const json::value& row) {
     return fetch_nacos_json(
-        server_, path("/v1/cs/history?", "/v3/admin/cs/history?") + "&nid=" + percent_encode(string_field(row, "id")));
+        client_, path("/v1/cs/history?", "/v3/admin/cs/history?") + "&nid=" + percent_encode(string_field(row, "id")));
   }
   // Derby pads it with blanks.
   static std::string operation_type(const json::value& row) { return std::string(trim(string_field(row, "opType"))); }
@@ -118,7 +118,7 @@ class NacosConfigReader {
   Result<> read_history_and_grays(bool with_history) {
     json::array formal, gray;  // newest first
     TRYV(read_nacos_pages(
-        server_, path("/v1/cs/history?search=accurate&", "/v3/admin/cs/history/list?"),
+        client_, path("/v1/cs/history?search=accurate&", "/v3/admin/cs/history/list?"),
         [&](const json::value& row) { (string_field(row, "publishType") == "gray" ? gray : formal).push_back(row); },
         kMaxHistoryReleases));
     if (with_history) TRYV(read_history(formal));
@@ -126,7 +126,7 @@ class NacosConfigReader {
     TRYV(read_beta(grays));
     TRYV(read_tags(gray, grays));
     if (!grays.empty() && !config_.encrypted_data_key.empty()) {
-      config_.unsupported.emplace_back(errors::ImportGrayEncrypted{});
+      config_.unsupported_features.emplace_back(errors::ImportGrayEncrypted{});
       grays.clear();
     }
     config_.gray_releases = std::move(grays);
@@ -137,7 +137,7 @@ class NacosConfigReader {
   Result<> read_history(const json::array& rows) {
     std::optional<SourceRelease> before;  // unknown if Nacos has deleted the older rows
     for (const json::value& row : std::views::reverse(rows)) {
-      const Timestamp time = time_field(row, is_nacos_3_ ? "modifyTime" : "lastModifiedTime");
+      const Timestamp time = time_field(row, is_v3_ ? "modifyTime" : "lastModifiedTime");
       if (operation_type(row) != "I") {
         TRY(const json::value detail, fetch_history_detail(row));
         SourceRelease release = before.value_or(SourceRelease{.time = time});
@@ -155,10 +155,10 @@ class NacosConfigReader {
 
   Result<> read_beta(std::vector<SourceGrayRelease>& grays) {
     TRY(const json::value found,
-        fetch_nacos_json(server_, path("/v1/cs/configs?beta=true&", "/v3/admin/cs/config/beta?")));
+        fetch_nacos_json(client_, path("/v1/cs/configs?beta=true&", "/v3/admin/cs/config/beta?")));
     boost::system::error_code parse_error;
     const std::string ips =
-        is_nacos_3_ ? string_field(json::parse(string_field(found, "grayRule"), parse_error), "expr") : string_field(found, "betaIps");
+        is_v3_ ? string_field(json::parse(string_field(found, "grayRule"), parse_error), "expr") : string_field(found, "betaIps");
     SourceGrayRelease beta{.name = "beta", .content = string_field(found, "content")};
     for (const std::string_view entry : split(ips, ',')) {
       if (!trim(entry).empty()) beta.ips.emplace_back(trim(entry));
@@ -177,13 +177,13 @@ class NacosConfigReader {
       const std::string name = string_field(named, "grayName");
       if (name.empty() || !seen.insert(name).second || operation_type(row) == "D") continue;
       if (!name.starts_with(kTagPrefix)) {
-        config_.unsupported.emplace_back(errors::ImportGrayUnknownRule{.name = name});
+        config_.unsupported_features.emplace_back(errors::ImportGrayUnknownRule{.name = name});
         continue;
       }
       const std::string tag = name.substr(kTagPrefix.size());
       const std::string query = nacos_query(false, tenant_, nacos_group(config_), nacos_data_id(config_));
       TRY(std::optional<std::string> content,
-          server_.try_get(fmt::format("/v1/cs/configs?{}&tag={}", query, percent_encode(tag)), kNacosLoginAdvice));
+          client_.try_get(fmt::format("/v1/cs/configs?{}&tag={}", query, percent_encode(tag)), kNacosLoginAdvice));
       if (!content) continue;
       grays.push_back({.name = "tag-" + (validate_gray_name("tag-" + tag) ? tag : md5_hex(tag)),
                        .content = *std::move(content),
@@ -192,8 +192,8 @@ class NacosConfigReader {
     return {};
   }
 
-  SourceClient& server_;
-  bool is_nacos_3_;
+  SourceClient& client_;
+  bool is_v3_;
   const std::string& tenant_;
   SourceConfig& config_;
 };
@@ -235,10 +235,10 @@ Result<NacosClient> NacosClient::connect(const SourceOptions& options) {
   TRY(SourceClient server, connect_to_nacos(options));
   TRY(SourceClient anonymous, connect_anonymously(options));
   NacosClient nacos(std::move(server), std::move(anonymous));
-  TRY(json::value listed, fetch_nacos_json(nacos.server_, "/v3/admin/core/namespace/list"));
-  nacos.is_nacos_3_ = listed.is_array();
-  if (!nacos.is_nacos_3_) {
-    TRY(listed, fetch_nacos_json(nacos.server_, "/v1/console/namespaces"));
+  TRY(json::value listed, fetch_nacos_json(nacos.client_, "/v3/admin/core/namespace/list"));
+  nacos.is_v3_ = listed.is_array();
+  if (!nacos.is_v3_) {
+    TRY(listed, fetch_nacos_json(nacos.client_, "/v1/console/namespaces"));
   }
   if (!listed.is_array()) return fail(errors::NotNacosServer{});
   for (const json::value& entry : listed.get_array()) {
@@ -250,27 +250,27 @@ Result<NacosClient> NacosClient::connect(const SourceOptions& options) {
   return nacos;
 }
 
-std::string NacosClient::to_tenant(const std::string& id) const {
-  return id == kNacosPublicNamespace && !is_nacos_3_ ? "" : id;
+std::string NacosClient::to_tenant(const std::string& namespace_id) const {
+  return namespace_id == kNacosPublicNamespace && !is_v3_ ? "" : namespace_id;
 }
 
 Result<std::vector<NacosConfigId>> NacosClient::list_configs(const std::string& namespace_id) {
   const bool is_all = namespace_id == "*";
   const std::string path =
-      fmt::format("{}?search={}&{}", is_nacos_3_ ? "/v3/admin/cs/config/list" : "/v1/cs/configs",
-                  is_all ? "blur" : "accurate", nacos_query(is_nacos_3_, to_tenant(namespace_id), "", ""));
+      fmt::format("{}?search={}&{}", is_v3_ ? "/v3/admin/cs/config/list" : "/v1/cs/configs",
+                  is_all ? "blur" : "accurate", nacos_query(is_v3_, to_tenant(namespace_id), "", ""));
   std::vector<NacosConfigId> names;
-  TRYV(read_nacos_pages(server_, path, [&](const json::value& entry) {
+  TRYV(read_nacos_pages(client_, path, [&](const json::value& entry) {
     names.push_back(
-        {.namespace_id = is_all ? id_or_public(string_field(entry, is_nacos_3_ ? "namespaceId" : "tenant")) : namespace_id,
-         .group = string_field(entry, is_nacos_3_ ? "groupName" : "group"),
+        {.namespace_id = is_all ? id_or_public(string_field(entry, is_v3_ ? "namespaceId" : "tenant")) : namespace_id,
+         .group = string_field(entry, is_v3_ ? "groupName" : "group"),
          .data_id = string_field(entry, "dataId"),
          .app_name = string_field(entry, "appName")});
   }));
   if (is_all || names.size() <= kNacosPageSize) return names;
   // A deletion and an addition between two pages keep the total but hide a config, which --prune would delete.
   std::vector<std::string> second_listing;
-  TRYV(read_nacos_pages(server_, path, [&](const json::value& entry) { second_listing.push_back(string_field(entry, "dataId")); }));
+  TRYV(read_nacos_pages(client_, path, [&](const json::value& entry) { second_listing.push_back(string_field(entry, "dataId")); }));
   if (!std::ranges::equal(names, second_listing, {}, &NacosConfigId::data_id)) return fail(errors::NacosChangedDuringImport{});
   return names;
 }
@@ -278,39 +278,39 @@ Result<std::vector<NacosConfigId>> NacosClient::list_configs(const std::string& 
 Result<> NacosClient::fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs,
                            const HistoryFilter& needs_history) const {
   const std::string tenant = to_tenant(namespace_id);
-  return read_in_parallel(server_, configs.size(), [&](SourceClient& worker, std::size_t index) {
-    return NacosConfigReader(worker, is_nacos_3_, tenant, configs[index]).read(needs_history);
+  return read_in_parallel(client_, configs.size(), [&](SourceClient& worker, std::size_t index) {
+    return NacosConfigReader(worker, is_v3_, tenant, configs[index]).read(needs_history);
   });
 }
 
-Result<bool> NacosClient::allows_anonymous_read(const NacosConfigId& name) {
-  const std::string path = (is_nacos_3_ ? "/v3/client/cs/config?" : "/v1/cs/configs?") +
-                           nacos_query(is_nacos_3_, to_tenant(name.namespace_id), name.group, name.data_id);
+Result<bool> NacosClient::allows_anonymous_read(const NacosConfigId& config_id) {
+  const std::string path = (is_v3_ ? "/v3/client/cs/config?" : "/v1/cs/configs?") +
+                           nacos_query(is_v3_, to_tenant(config_id.namespace_id), config_id.group, config_id.data_id);
   TRY(const http::ClientResponse response, anonymous_client_.send("GET", path));
   if (response.status == 401 || response.status == 403) return false;
   if (response.status != 200) return fail(anonymous_client_.response_error(path, response, {}));
   boost::system::error_code parse_error;
-  return !is_nacos_3_ || string_field(json::parse(response.body, parse_error), "code") == "0";
+  return !is_v3_ || string_field(json::parse(response.body, parse_error), "code") == "0";
 }
 
 Result<NacosAccounts> NacosClient::fetch_accounts() {
   const auto list_path = [&](std::string_view kind) {
-    return is_nacos_3_ ? fmt::format("/v3/auth/{}/list?search=accurate", kind)
+    return is_v3_ ? fmt::format("/v3/auth/{}/list?search=accurate", kind)
                        : fmt::format("/v1/auth/{}s?search=accurate", kind);
   };
   NacosAccounts result;
-  TRYV(read_nacos_pages(server_, list_path("user"), [&](const json::value& entry) {
+  TRYV(read_nacos_pages(client_, list_path("user"), [&](const json::value& entry) {
     // For each user of LDAP, Nacos stores the hash of one well-known password.
     const std::string user = string_field(entry, "username");
     result.password_hashes.emplace(user, user.starts_with("LDAP_") ? "" : string_field(entry, "password"));
   }));
-  TRYV(read_nacos_pages(server_, list_path("role"), [&](const json::value& entry) {
+  TRYV(read_nacos_pages(client_, list_path("role"), [&](const json::value& entry) {
     result.members_by_role[string_field(entry, "role")].insert(string_field(entry, "username"));
   }));
-  TRYV(read_nacos_pages(server_, list_path("permission"), [&](const json::value& entry) {
+  TRYV(read_nacos_pages(client_, list_path("permission"), [&](const json::value& entry) {
     const std::string resource = string_field(entry, "resource");
     // Before version 3, the default namespace has no name in a resource.
-    if (!is_nacos_3_ && resource.starts_with("public:")) return;
+    if (!is_v3_ && resource.starts_with("public:")) return;
     result.permissions.push_back({.role = string_field(entry, "role"),
                                .resource = resource.starts_with(':') ? "public" + resource : resource,
                                .action = string_field(entry, "action")});

@@ -52,21 +52,21 @@ class NacosClient {
   // Those that were created. Nacos stores configs under any ID.
   const std::vector<NacosNamespace>& namespaces() const { return namespaces_; }
   // The ID as this version takes it.
-  std::string to_tenant(const std::string& id) const;
+  std::string to_tenant(const std::string& namespace_id) const;
 
   // "*": of all namespaces, also of those that were never created.
   Result<std::vector<NacosConfigId>> list_configs(const std::string& namespace_id);
   // Completes configs that have their source. One that was deleted meanwhile is not released.
   Result<> fetch_configs(const std::string& namespace_id, std::span<SourceConfig> configs, const HistoryFilter& needs_history) const;
   // Whether a client without a login gets this config.
-  Result<bool> allows_anonymous_read(const NacosConfigId& name);
+  Result<bool> allows_anonymous_read(const NacosConfigId& config_id);
   Result<NacosAccounts> fetch_accounts();
 
  private:
-  NacosClient(SourceClient server, SourceClient anonymous) : server_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
+  NacosClient(SourceClient server, SourceClient anonymous) : client_(std::move(server)), anonymous_client_(std::move(anonymous)) {}
 
-  SourceClient server_, anonymous_client_;
-  bool is_nacos_3_ = false;
+  SourceClient client_, anonymous_client_;
+  bool is_v3_ = false;
   std::vector<NacosNamespace> namespaces_;
 };
 

@@ -56,7 +56,7 @@ std::string join_description(std::vector<std::string> parts) {
 
 void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<ErrorValue>& notes) {
   const Format format = config.format.value_or(format_from_extension(config.name));
-  const auto is_valid = [&](const std::string& content) { return check_format(format, content).has_value(); };
+  const auto is_valid = [&](const std::string& content) { return validate_syntax(format, content).has_value(); };
   if (is_valid(config.content) && (!config.gray_releases || std::ranges::all_of(*config.gray_releases, is_valid, &SourceGrayRelease::content)))
     return;
   notes.emplace_back(errors::ImportNoteInvalidFormat{.source = escape_unprintable(config.source_name), .format = to_string(format)});
@@ -67,7 +67,7 @@ Result<> map_to_target(ImportedConfigs& imported, const ImportTarget& target) {
   if (target.application.empty()) return {};
   if (target.application != target.shared_application) {
     const auto is_shared = [&](const SourceConfig& config) { return config.application == target.shared_application; };
-    std::ranges::copy_if(imported.configs, std::back_inserter(imported.skipped), is_shared);
+    std::ranges::copy_if(imported.configs, std::back_inserter(imported.skipped_configs), is_shared);
     const std::size_t shared = std::erase_if(imported.configs, is_shared);
     if (shared > 0) {
       imported.notes.emplace_back(errors::ImportNoteSharedSkipped{.count = shared, .environment = target.environment});
@@ -78,11 +78,11 @@ Result<> map_to_target(ImportedConfigs& imported, const ImportTarget& target) {
                                 : filter_and_rename(imported.configs, &SourceConfig::cluster, target.cluster, errors::ImportClusters{});
 }
 
-Result<ImportedConfigs> read_source(SourceKind kind, const SourceOptions& options, std::vector<ZipEntry> files) {
-  const auto read = kind == SourceKind::apollo   ? read_apollo
-                    : kind == SourceKind::consul ? read_consul
-                    : kind == SourceKind::nacos  ? read_nacos
-                                           : read_spring;
+Result<ImportedConfigs> read_source_configs(SourceKind kind, const SourceOptions& options, std::vector<ZipEntry> files) {
+  const auto read = kind == SourceKind::apollo   ? read_apollo_configs
+                    : kind == SourceKind::consul ? read_consul_configs
+                    : kind == SourceKind::nacos  ? read_nacos_configs
+                                           : read_spring_configs;
   TRY(ImportedConfigs imported, read(options, std::move(files)));
   // The reader of Nacos has applied both the selection and the target.
   if (!options.applications.empty() && kind != SourceKind::nacos) {

@@ -38,7 +38,7 @@ struct SourceOptions {
   ConsulLayout layout = ConsulLayout::auto_detect;          // Consul
   std::string user, password, token;      // empty: no authentication
   std::string ca_file;                    // PEM; empty: the system's CA certificates
-  bool with_history = false;              // Apollo and Nacos: also read the earlier releases
+  bool include_history = false;              // Apollo and Nacos: also read the earlier releases
 };
 
 // Content for the clients that have one of the addresses or labels; without any, for all clients.
@@ -52,16 +52,16 @@ struct SourceConfig {
   std::string application, cluster, name;
   std::string content;
   std::optional<Format> format = {};  // nullopt: determined by the name
-  bool secret = false;
+  bool is_secret = false;
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
 
   // Only from a running Apollo or Nacos.
   bool is_released = true;  // false: clients get no content
   SourceRelease release = {};
   std::vector<SourceRelease> history = {};  // oldest first
-  std::optional<std::string> draft = {};
+  std::optional<std::string> draft_content = {};
   std::optional<std::vector<SourceGrayRelease>> gray_releases = {};  // nullopt: unknown
-  std::vector<Error> unsupported = {};          // what cannot be imported
+  std::vector<Error> unsupported_features = {};          // what cannot be imported
 
   std::string path() const { return application + "/" + cluster + "/" + name; }
 };
@@ -72,7 +72,7 @@ struct ImportedConfigs {
   std::string source_environment = {};          // of the source, if it is known: model/migration.h
 
   // For the verification.
-  std::vector<SourceConfig> skipped = {};  // shared configs that applications read, but that are not imported
+  std::vector<SourceConfig> skipped_configs = {};  // shared configs that applications read, but that are not imported
   std::string nacos_namespace = {};  // as clients send it
 };
 
@@ -88,12 +88,12 @@ std::string join_description(std::vector<std::string> parts);
 void fall_back_to_text_if_invalid(SourceConfig& config, std::vector<ErrorValue>& notes);
 
 // `files`: the export if `url` is empty. Names may be invalid as config keys; the caller must check them.
-Result<ImportedConfigs> read_source(SourceKind kind, const SourceOptions& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_source_configs(SourceKind kind, const SourceOptions& options, std::vector<ZipEntry> files);
 
-Result<ImportedConfigs> read_apollo(const SourceOptions& options, std::vector<ZipEntry> files);
-Result<ImportedConfigs> read_consul(const SourceOptions& options, std::vector<ZipEntry> files);
-Result<ImportedConfigs> read_nacos(const SourceOptions& options, std::vector<ZipEntry> files);
-Result<ImportedConfigs> read_spring(const SourceOptions& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_apollo_configs(const SourceOptions& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_consul_configs(const SourceOptions& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_nacos_configs(const SourceOptions& options, std::vector<ZipEntry> files);
+Result<ImportedConfigs> read_spring_configs(const SourceOptions& options, std::vector<ZipEntry> files);
 
 // Keeps the configs that belong to the target. If the source has only one application or cluster, it gets the target's
 // name. Otherwise the one with that name is selected; invalid_argument if there is none. Configs for all applications

@@ -28,7 +28,7 @@ std::string_view strip_query(std::string_view path) {
 
 }  // namespace
 
-Result<SourceClient> SourceClient::make(const std::string& url, const std::string& ca_file) {
+Result<SourceClient> SourceClient::create(const std::string& url, const std::string& ca_file) {
   const std::size_t host = url.find("://") + 3;
   if (url.find_first_of("@?#") != std::string::npos) {
     return fail(errors::ImportAddressInvalid{});
@@ -122,17 +122,17 @@ Result<> parallel_for(std::size_t count, const std::function<Result<>(std::size_
   return {};
 }
 
-std::vector<SourceClient> clone_per_thread(const SourceClient& server) {
+std::vector<SourceClient> clone_per_thread(const SourceClient& client) {
   std::vector<SourceClient> clones;
   clones.reserve(kMaxConcurrentRequests);
   while (clones.size() < kMaxConcurrentRequests)
-    clones.push_back(server.clone());
+    clones.push_back(client.clone());
   return clones;
 }
 
-Result<> read_in_parallel(const SourceClient& server, std::size_t count,
+Result<> read_in_parallel(const SourceClient& client, std::size_t count,
                           const std::function<Result<>(SourceClient&, std::size_t)>& read) {
-  std::vector<SourceClient> connections = clone_per_thread(server);
+  std::vector<SourceClient> connections = clone_per_thread(client);
   return parallel_for(count, [&](std::size_t index, std::size_t thread) { return read(connections[thread], index); });
 }
 
@@ -142,10 +142,10 @@ Timestamp time_field(const json::value& object, std::string_view member) {
   if (const auto number = parse_uint(text, member))
     return Timestamp(std::chrono::milliseconds(*number < kYear3000 ? *number : 0));
   const std::size_t zone = text.find_first_of("+-", text.find('T'));
-  if (zone == std::string::npos) return parse_time(text).value_or(Timestamp());
+  if (zone == std::string::npos) return parse_timestamp(text).value_or(Timestamp());
   std::string digits = text.substr(zone + 1);
   std::erase(digits, ':');
-  const auto local = parse_time(text.substr(0, zone) + "Z");
+  const auto local = parse_timestamp(text.substr(0, zone) + "Z");
   const auto hhmm = parse_uint(digits, member);
   if (!local || !hhmm || digits.size() != 4) return {};
   const std::chrono::minutes offset(*hhmm / 100 * 60 + *hhmm % 100);

@@ -24,7 +24,7 @@ using curl::Headers;
 class SourceClient {
  public:
   // `url` may contain a path, which is the prefix for all requests.
-  static Result<SourceClient> make(const std::string& url, const std::string& ca_file);
+  static Result<SourceClient> create(const std::string& url, const std::string& ca_file);
 
   // Sends this header with all later requests.
   void add_header(std::string name, std::string value);
@@ -53,7 +53,7 @@ class SourceClient {
   SourceClient(std::string ca_file, std::string url, std::string base)
       : options_{.ca_file = std::move(ca_file)}, origin_(std::move(url)), base_path_(std::move(base)) {}
 
-  curl::Options options_;
+  curl::TransferOptions options_;
   curl::Client client_;
   std::string origin_, base_path_;  // "http://host:8500", "/path" or ""
   Headers headers_;
@@ -64,9 +64,9 @@ inline constexpr std::size_t kMaxConcurrentRequests = 8;
 // Calls `task` for each index below `count`, on kMaxConcurrentRequests threads. Stops at the first error.
 Result<> parallel_for(std::size_t count, const std::function<Result<>(std::size_t index, std::size_t thread)>& task);
 // One for each of these threads.
-std::vector<SourceClient> clone_per_thread(const SourceClient& server);
+std::vector<SourceClient> clone_per_thread(const SourceClient& client);
 // Calls `read` for 0 … count - 1, on a few threads, each with its own connection. Ends at the first error.
-Result<> read_in_parallel(const SourceClient& server, std::size_t count,
+Result<> read_in_parallel(const SourceClient& client, std::size_t count,
                           const std::function<Result<>(SourceClient&, std::size_t)>& read);
 
 // Members of a JSON object. Empty if they are missing or have another type.

@@ -182,14 +182,14 @@ std::string encode_spring_label(std::string_view label) {
 }
 
 Result<SourceClient> connect_to_spring(const std::string& url, const SourceOptions& options) {
-  TRY(SourceClient server, SourceClient::make(url, options.ca_file));
+  TRY(SourceClient server, SourceClient::create(url, options.ca_file));
   if (!options.user.empty())
     server.add_header("Authorization", "Basic " + to_base64(options.user + ":" + options.password));
   if (!options.token.empty()) server.add_header("X-Config-Token", options.token);
   return server;
 }
 
-Result<ImportedConfigs> read_spring(const SourceOptions& options, std::vector<ZipEntry> files) {
+Result<ImportedConfigs> read_spring_configs(const SourceOptions& options, std::vector<ZipEntry> files) {
   ImportedConfigs result;
   if (!options.url.empty()) {
     TRY(result, read_spring_server(options));

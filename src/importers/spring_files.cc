@@ -115,7 +115,7 @@ NameSet imported_stems(const std::vector<ZipEntry>& files) {
   NameSet stems;
   for (const ZipEntry& file : files) {
     for (const FlatDocument& document : parse_spring_documents(file.name, file.content)) {
-      for (const FlatKey& key : document.keys) {
+      for (const FlatKeyValue& key : document.keys) {
         if (!key.key.starts_with("spring.config.import")) continue;
         for (const std::string_view location : split(key.value, ','))
           stems.emplace(parse_document_name(trim(location.substr(location.rfind(':') + 1))).stem);
@@ -129,7 +129,7 @@ NameSet imported_stems(const std::vector<ZipEntry>& files) {
 // Spring's server does not parse a plain file. So it may be invalid, and application.json must not give keys here.
 std::optional<Format> plain_file_format(std::string_view name, std::string_view content) {
   const bool gives_keys = profile_suffix(name.substr(0, name.rfind('.')), kSpringSharedApplication).has_value();
-  if (gives_keys || !check_format(format_from_extension(name), content)) return Format::text;
+  if (gives_keys || !validate_syntax(format_from_extension(name), content)) return Format::text;
   return std::nullopt;
 }
 
@@ -154,8 +154,8 @@ std::optional<std::string_view> parse_spring_profile(std::string_view name) {
 
 FlatDocuments parse_spring_documents(std::string_view path, std::string_view content) {
   const Format format = format_from_extension(path);
-  if (parse_document_name(path).stem.empty() || !check_format(format, content)) return {};
-  return flatten(format, content).value_or(FlatDocuments());
+  if (parse_document_name(path).stem.empty() || !validate_syntax(format, content)) return {};
+  return flatten_config(format, content).value_or(FlatDocuments());
 }
 
 std::vector<SourceConfig> spring_files_to_configs(const std::vector<ZipEntry>& files, const SourceOptions& options) {

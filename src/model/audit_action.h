@@ -188,7 +188,7 @@ constexpr std::optional<AuditAction> find_audit_action(std::string_view name) no
 }
 
 // The name without its subject: "approve". The events of change requests and the verdicts of reviews are these words.
-constexpr std::string_view action_verb(AuditAction action) noexcept {
+constexpr std::string_view audit_action_verb(AuditAction action) noexcept {
   const std::string_view name = to_string(action);
   return name.substr(name.find('.') + 1);
 }
@@ -198,7 +198,7 @@ constexpr std::optional<AuditAction> find_review_action(std::string_view verdict
   using enum AuditAction;
   for (const AuditAction action : {change_request_comment, change_request_approve, change_request_send_back,
                                    change_request_withdraw, change_request_resolve, change_request_unresolve}) {
-    if (action_verb(action) == verdict) return action;
+    if (audit_action_verb(action) == verdict) return action;
   }
   return std::nullopt;
 }

@@ -34,7 +34,7 @@ void remove_hidden_configs(ChangeRequest& request, const std::function<bool(cons
   request.hidden_config_count += static_cast<std::uint32_t>(
       std::erase_if(request.configs, [&](const ProposedConfig& config) { return !is_visible(config.address); }));
   std::erase_if(request.events, [&](const ReviewEvent& event) {
-    return !event.address.empty() && !is_visible(ConfigAddress::from_parts(split_address(event.address)));
+    return !event.address.empty() && !is_visible(ConfigAddress::from_parts(split_config_address(event.address)));
   });
   if (request.hidden_config_count == 0) return;
   for (ReviewEvent& event : request.events) {
@@ -43,7 +43,7 @@ void remove_hidden_configs(ChangeRequest& request, const std::function<bool(cons
 }
 
 std::set<std::string> parse_event_applications(std::string_view details_json) {
-  const boost::json::object details = parse_object_or_empty(details_json);
+  const boost::json::object details = parse_json_object_or_empty(details_json);
   std::set<std::string> names;
   const boost::json::value* const list = details.if_contains("applications");
   if (list == nullptr || !list->is_array()) return names;
@@ -55,17 +55,17 @@ std::set<std::string> parse_event_applications(std::string_view details_json) {
 
 void restrict_to_application(AuditRecord& record, const std::string& application) {
   const std::string_view action = std::string_view(record.action).substr(record.action.find('.') + 1);
-  for (std::string* const text : {&record.before, &record.after}) {
-    boost::json::object details = parse_object_or_empty(*text);
+  for (std::string* const text : {&record.before_json, &record.after_json}) {
+    boost::json::object details = parse_json_object_or_empty(*text);
     if (!filter_list(details, "applications", [&](std::string_view name) { return name == application; })) continue;
-    filter_list(details, "configs", [&](std::string_view address) { return split_address(address).application == application; });
+    filter_list(details, "configs", [&](std::string_view address) { return split_config_address(address).application == application; });
     if (can_mention_configs(action)) {
       for (const char* const member : {"why", "reason", "text"})
         details.erase(member);
     }
     const boost::json::value* const address = details.if_contains("key");
     if (address != nullptr && address->is_string() &&
-        split_address(std::string_view(address->get_string())).application != application) {
+        split_config_address(std::string_view(address->get_string())).application != application) {
       for (const char* const member : {"key", "line", "text"})
         details.erase(member);
     }

@@ -23,10 +23,10 @@ TEST(PartOfAChangeRequest, NamesNoOtherConfig) {
 TEST(PartOfAChangeRequest, InAnAuditRecordNamesNoOtherConfig) {
   AuditRecord record;
   record.action = "change_request.fail";
-  record.after = R"({"configs":["prod/mail/default/a","prod/shop/default/a"],"applications":["mail","shop"],)"
+  record.after_json = R"({"configs":["prod/mail/default/a","prod/shop/default/a"],"applications":["mail","shop"],)"
                  R"("why":"prod/mail/default/a is invalid"})";
   restrict_to_application(record, "shop");
-  EXPECT_EQ(record.after, R"({"configs":["prod/shop/default/a"],"applications":["shop"]})");
+  EXPECT_EQ(record.after_json, R"({"configs":["prod/shop/default/a"],"applications":["shop"]})");
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace cc {
 // The environment as it is for the application: its approvals, freezes, steps and exempt include the rules of the team.
 struct ChangeRules : Environment {
   std::string team{};  // empty: no team adds a rule
-  bool team_has_steps = false;
+  bool team_requires_steps = false;
 };
 
 // The stricter of both rules applies. The exemptions of the environment do not cover the steps of a team.

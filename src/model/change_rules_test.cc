@@ -8,9 +8,9 @@ namespace cc {
 namespace {
 
 TEST(ChangeRulesOfATeam, NeverLoosenThoseOfTheEnvironment) {
-  const RequiredSteps slow{.instances = 1, .shares = {1000, 10'000}, .interval = std::chrono::minutes(10)};
-  const RequiredSteps fast{.shares = {10'000}, .interval = std::chrono::minutes(1)};
-  const Environment prod{.name = "prod", .approvals = 2, .freezes = {Freeze{.reason = "sale"}}, .steps = slow};
+  const RequiredRolloutSteps slow{.instance_count = 1, .shares = {1000, 10'000}, .interval = std::chrono::minutes(10)};
+  const RequiredRolloutSteps fast{.shares = {10'000}, .interval = std::chrono::minutes(1)};
+  const Environment prod{.name = "prod", .approvals = 2, .freezes = {FreezeWindow{.reason = "sale"}}, .steps = slow};
   const ChangeRules rules = merge_team_rules(prod, "pay", {.environment = "prod", .approvals = 1, .steps = fast});
   EXPECT_EQ(rules.approvals, 2u);
   EXPECT_EQ(rules.freezes.size(), 1u);
@@ -18,8 +18,8 @@ TEST(ChangeRulesOfATeam, NeverLoosenThoseOfTheEnvironment) {
 }
 
 TEST(ChangeRulesOfATeam, HaveStepsThatAreAsCarefulAsBoth) {
-  const RequiredSteps many{.instances = 1, .shares = {1000, 5000, 10'000}, .interval = std::chrono::minutes(1)};
-  const RequiredSteps slow{.shares = {500, 10'000}, .interval = std::chrono::minutes(10)};
+  const RequiredRolloutSteps many{.instance_count = 1, .shares = {1000, 5000, 10'000}, .interval = std::chrono::minutes(1)};
+  const RequiredRolloutSteps slow{.shares = {500, 10'000}, .interval = std::chrono::minutes(10)};
   const Environment prod{.name = "prod", .steps = many, .exempt_applications = {"shop"}};
   const ChangeRules rules = merge_team_rules(prod, "pay", {.environment = "prod", .steps = slow});
   EXPECT_TRUE(satisfies_required_steps(rules.steps.value(), many));

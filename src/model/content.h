@@ -9,11 +9,11 @@
 
 namespace cc {
 
-class Content {
+class ConfigContent {
  public:
   template <class Text>
     requires std::constructible_from<std::string, Text>
-  Content& operator=(Text&& bytes) {
+  ConfigContent& operator=(Text&& bytes) {
     bytes_ = std::forward<Text>(bytes);
     return *this;
   }

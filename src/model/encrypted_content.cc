@@ -17,29 +17,29 @@ std::string_view find_encrypted_value(std::string_view text, std::size_t offset)
 
 std::string_view keyring_key_ids(std::string_view wrapped_keyring) {
   if (!wrapped_keyring.starts_with(kKeyringMagic) || wrapped_keyring.size() == kKeyringMagic.size()) return {};
-  const std::size_t size = static_cast<unsigned char>(wrapped_keyring[kKeyringMagic.size()]) * kKeyIdSize;
+  const std::size_t size = static_cast<unsigned char>(wrapped_keyring[kKeyringMagic.size()]) * kKeyIdBytes;
   const std::string_view ids = wrapped_keyring.substr(kKeyringMagic.size() + 1, size);
   return ids.size() == size ? ids : std::string_view();
 }
 
-bool has_key_id(std::string_view ids, std::string_view id) {
-  for (std::size_t pos = 0; pos < ids.size(); pos += kKeyIdSize) {
-    if (ids.substr(pos, kKeyIdSize) == id) return true;
+bool has_key_id(std::string_view packed_key_ids, std::string_view key_id) {
+  for (std::size_t pos = 0; pos < packed_key_ids.size(); pos += kKeyIdBytes) {
+    if (packed_key_ids.substr(pos, kKeyIdBytes) == key_id) return true;
   }
   return false;
 }
 
-std::string password_encryption_context(std::string_view user) {
-  return fmt::format("{}/password/{}", kVotersOnlyKeyScope, user);
+std::string password_encryption_context(std::string_view user_name) {
+  return fmt::format("{}/password/{}", kVotersOnlyKeyScope, user_name);
 }
 
-std::string receiver_encryption_context(std::string_view subscription, std::string_view field) {
-  return fmt::format("{}/subscription/{}/{}", kVotersOnlyKeyScope, subscription, field);
+std::string receiver_encryption_context(std::string_view subscription_name, std::string_view field) {
+  return fmt::format("{}/subscription/{}/{}", kVotersOnlyKeyScope, subscription_name, field);
 }
 
 // The key of a config has more slashes.
-std::string access_key_encryption_context(std::string_view id, std::string_view environment, bool read_only) {
-  return fmt::format("{}/{}", read_only ? environment : kVotersOnlyKeyScope, id);
+std::string access_key_encryption_context(std::string_view access_key_id, std::string_view environment, bool read_only) {
+  return fmt::format("{}/{}", read_only ? environment : kVotersOnlyKeyScope, access_key_id);
 }
 
 }  // namespace cc

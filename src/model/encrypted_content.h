@@ -31,19 +31,19 @@ std::string_view find_encrypted_value(std::string_view text, std::size_t offset 
 
 // A wrapped keyring begins with this, the number of its keys in one byte, and their ids.
 inline constexpr std::string_view kKeyringMagic = "CCKR2";
-inline constexpr std::size_t kKeyIdSize = 4;
+inline constexpr std::size_t kKeyIdBytes = 4;
 // The ids of its keys, one after the other; the last key encrypts. Empty if the bytes are no wrapped keyring.
 std::string_view keyring_key_ids(std::string_view wrapped_keyring);
-bool has_key_id(std::string_view ids, std::string_view id);
+bool has_key_id(std::string_view packed_key_ids, std::string_view key_id);
 
 // Bytes are encrypted for a place, and can be decrypted only for the same one. The place of a content is the key of its
 // config. The text before the first slash selects the data key: that of an environment, or that of the voters.
 inline constexpr std::string_view kVotersOnlyKeyScope = ".";  // no environment can have this name
 inline constexpr std::string_view kGuardEncryptionContext = "./guard";
-std::string password_encryption_context(std::string_view user);
-std::string receiver_encryption_context(std::string_view subscription, std::string_view field);
+std::string password_encryption_context(std::string_view user_name);
+std::string receiver_encryption_context(std::string_view subscription_name, std::string_view field);
 // Observers get only access keys that can do nothing but read what they serve. `environment`: "" for all.
-std::string access_key_encryption_context(std::string_view id, std::string_view environment, bool read_only);
+std::string access_key_encryption_context(std::string_view access_key_id, std::string_view environment, bool read_only);
 
 // Stored bytes that are encrypted, or a document that may have encrypted values.
 struct EncryptedItem {

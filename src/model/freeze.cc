@@ -42,15 +42,15 @@ std::chrono::seconds lookup_utc_offset(const std::vector<UtcOffset>& offsets, Ti
 }
 
 std::optional<Timestamp> weekly_range_end(const WeeklyRange& weekly, Timestamp now) {
-  const std::chrono::seconds offset = lookup_utc_offset(weekly.offsets, now);
+  const std::chrono::seconds offset = lookup_utc_offset(weekly.utc_offsets, now);
   // 1970-01-01 was a Thursday.
   const minutes since_monday =
       std::chrono::floor<minutes>((now + offset).time_since_epoch() + std::chrono::days(3)) % kWeek;
-  const minutes elapsed = (since_monday - weekly.from + kWeek) % kWeek;
-  const minutes length = (weekly.until - weekly.from + kWeek) % kWeek;
+  const minutes elapsed = (since_monday - weekly.start + kWeek) % kWeek;
+  const minutes length = (weekly.end - weekly.start + kWeek) % kWeek;
   if (elapsed >= length) return std::nullopt;
   const Timestamp end = std::chrono::floor<minutes>(now) + (length - elapsed);
-  return end - (lookup_utc_offset(weekly.offsets, end) - offset);  // daylight saving time may change
+  return end - (lookup_utc_offset(weekly.utc_offsets, end) - offset);  // daylight saving time may change
 }
 
 }  // namespace
@@ -62,39 +62,39 @@ Result<WeeklyRange> parse_weekly_range(std::string_view text) {
   if (!from || !until || *from == *until) {
     return fail(errors::InvalidWeeklyTime{.text = text});
   }
-  return WeeklyRange{.from = *from, .until = *until, .zone = {}};
+  return WeeklyRange{.start = *from, .end = *until, .time_zone = {}};
 }
 
 std::string to_string(const WeeklyRange& weekly) {
-  return format_week_minute(weekly.from) + "-" + format_week_minute(weekly.until);
+  return format_week_minute(weekly.start) + "-" + format_week_minute(weekly.end);
 }
 
-std::optional<Timestamp> active_freeze_end(const Freeze& freeze, Timestamp now) {
+std::optional<Timestamp> active_freeze_end(const FreezeWindow& freeze, Timestamp now) {
   if (freeze.weekly) return weekly_range_end(*freeze.weekly, now);
-  return now >= freeze.from && now < freeze.until ? std::optional(freeze.until) : std::nullopt;
+  return now >= freeze.starts_at && now < freeze.ends_at ? std::optional(freeze.ends_at) : std::nullopt;
 }
 
 namespace {
 
 // The active freeze time that ends last.
-std::optional<ActiveFreeze> find_last_ending_freeze(const std::vector<Freeze>& freezes, Timestamp now) {
+std::optional<ActiveFreeze> find_last_ending_freeze(const std::vector<FreezeWindow>& freezes, Timestamp now) {
   std::optional<ActiveFreeze> last_ending;
-  for (const Freeze& freeze : freezes) {
+  for (const FreezeWindow& freeze : freezes) {
     const auto until = active_freeze_end(freeze, now);
-    if (until && (!last_ending || *until > last_ending->until)) last_ending = ActiveFreeze{.until = *until, .reason = freeze.reason};
+    if (until && (!last_ending || *until > last_ending->ends_at)) last_ending = ActiveFreeze{.ends_at = *until, .reason = freeze.reason};
   }
   return last_ending;
 }
 
 }  // namespace
 
-std::optional<ActiveFreeze> find_active_freeze(const std::vector<Freeze>& freezes, Timestamp now) {
+std::optional<ActiveFreeze> find_active_freeze(const std::vector<FreezeWindow>& freezes, Timestamp now) {
   constexpr auto kMaxLookahead = std::chrono::days(366);
   std::optional<ActiveFreeze> active = find_last_ending_freeze(freezes, now);
-  while (active && active->until < now + kMaxLookahead) {
-    const auto next = find_last_ending_freeze(freezes, active->until);
-    if (!next || next->until <= active->until) break;
-    active->until = next->until;
+  while (active && active->ends_at < now + kMaxLookahead) {
+    const auto next = find_last_ending_freeze(freezes, active->ends_at);
+    if (!next || next->ends_at <= active->ends_at) break;
+    active->ends_at = next->ends_at;
   }
   return active;
 }

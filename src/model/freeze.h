@@ -13,19 +13,19 @@
 
 namespace cc {
 
-// Minutes since Monday 00:00 in a time zone. If `until` is before `from`, it is in the next week.
+// Minutes since Monday 00:00 in a time zone. If `end` is before `start`, it is in the next week.
 struct WeeklyRange {
-  std::chrono::minutes from{0}, until{0};
-  std::string zone;
-  std::vector<UtcOffset> offsets{};  // load_utc_offsets(zone); the last one applies to all later times
+  std::chrono::minutes start{0}, end{0};
+  std::string time_zone;
+  std::vector<UtcOffset> utc_offsets{};  // load_utc_offsets(zone); the last one applies to all later times
   bool operator==(const WeeklyRange&) const = default;
 };
 
-struct Freeze {
-  Timestamp from{}, until{};  // single: from <= time < until
+struct FreezeWindow {
+  Timestamp starts_at{}, ends_at{};  // single: from <= time < until
   std::optional<WeeklyRange> weekly{};
   std::string reason{};
-  bool operator==(const Freeze&) const = default;
+  bool operator==(const FreezeWindow&) const = default;
 };
 
 // Parses "Fri 16:00-Mon 08:00". The zone is not set.
@@ -33,14 +33,14 @@ Result<WeeklyRange> parse_weekly_range(std::string_view text);
 std::string to_string(const WeeklyRange& weekly);
 
 // The end of the freeze time if it is active at `now`; otherwise nullopt. All machines get the same result.
-std::optional<Timestamp> active_freeze_end(const Freeze& freeze, Timestamp now);
+std::optional<Timestamp> active_freeze_end(const FreezeWindow& freeze, Timestamp now);
 
 struct ActiveFreeze {
-  Timestamp until{};
+  Timestamp ends_at{};
   std::string reason;
 };
 // The reason is that of the active freeze time that ends last. `until` is the first time without any freeze: others may
 // begin before that one ends. If there is no such time within a year, `until` is a later one.
-std::optional<ActiveFreeze> find_active_freeze(const std::vector<Freeze>& freezes, Timestamp now);
+std::optional<ActiveFreeze> find_active_freeze(const std::vector<FreezeWindow>& freezes, Timestamp now);
 
 }  // namespace cc

@@ -10,30 +10,30 @@ namespace cc {
 namespace {
 
 Timestamp at(std::string_view time) {
-  return parse_time(time).value();
+  return parse_timestamp(time).value();
 }
 
-Freeze weekend(const std::string& zone) {
-  Freeze freeze{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value(), .reason = "weekend"};
-  freeze.weekly->zone = zone;
-  freeze.weekly->offsets = load_utc_offsets(zone, at("2026-01-01")).value();
+FreezeWindow weekend(const std::string& zone) {
+  FreezeWindow freeze{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value(), .reason = "weekend"};
+  freeze.weekly->time_zone = zone;
+  freeze.weekly->utc_offsets = load_utc_offsets(zone, at("2026-01-01")).value();
   return freeze;
 }
 
-std::string end(const Freeze& freeze, std::string_view now) {
+std::string end(const FreezeWindow& freeze, std::string_view now) {
   const auto until = active_freeze_end(freeze, at(now));
-  return until ? format_time(*until) : "";
+  return until ? format_timestamp(*until) : "";
 }
 
 TEST(Freezes, IncludeTheirStartButNotTheirEnd) {
-  const Freeze christmas{.from = at("2026-12-24T17:00:00Z"), .until = at("2026-12-27T07:00:00Z")};
+  const FreezeWindow christmas{.starts_at = at("2026-12-24T17:00:00Z"), .ends_at = at("2026-12-27T07:00:00Z")};
   EXPECT_EQ(end(christmas, "2026-12-24T16:59:59.999Z"), "");
   EXPECT_EQ(end(christmas, "2026-12-24T17:00:00Z"), "2026-12-27T07:00:00.000Z");
   EXPECT_EQ(end(christmas, "2026-12-27T07:00:00Z"), "");
 }
 
 TEST(Freezes, FollowTheLocalTimeOfTheirZoneEachWeek) {
-  const Freeze berlin = weekend("Europe/Berlin");
+  const FreezeWindow berlin = weekend("Europe/Berlin");
   EXPECT_EQ(end(berlin, "2026-01-09T14:59:59Z"), "");
   EXPECT_EQ(end(berlin, "2026-01-09T15:00:00Z"), "2026-01-12T07:00:00.000Z") << "winter: UTC+1";
   EXPECT_EQ(end(berlin, "2026-01-12T06:59:59Z"), "2026-01-12T07:00:00.000Z");
@@ -46,31 +46,31 @@ TEST(Freezes, FollowTheLocalTimeOfTheirZoneEachWeek) {
 }
 
 TEST(Freezes, ReportTheOneThatEndsLast) {
-  const Freeze short_freeze{.from = at("2026-07-04"), .until = at("2026-07-05"), .reason = "short"};
+  const FreezeWindow short_freeze{.starts_at = at("2026-07-04"), .ends_at = at("2026-07-05"), .reason = "short"};
   const auto frozen = find_active_freeze({short_freeze, weekend("UTC")}, at("2026-07-04T12:00:00Z"));
   ASSERT_TRUE(frozen);
   EXPECT_EQ(frozen->reason, "weekend");
-  EXPECT_EQ(format_time(frozen->until), "2026-07-06T08:00:00.000Z");
+  EXPECT_EQ(format_timestamp(frozen->ends_at), "2026-07-06T08:00:00.000Z");
   EXPECT_FALSE(find_active_freeze({short_freeze}, at("2026-07-06")));
 }
 
 TEST(Freezes, EndAfterTheLastOfSeveralOverlappingOnes) {
-  const Freeze christmas{
-      .from = at("2026-12-24T17:00:00Z"), .until = at("2026-12-26T07:00:00Z"), .reason = "Christmas"};
-  const Freeze next{.from = at("2026-12-28T08:00:00Z"), .until = at("2026-12-29"), .reason = "migration"};
+  const FreezeWindow christmas{
+      .starts_at = at("2026-12-24T17:00:00Z"), .ends_at = at("2026-12-26T07:00:00Z"), .reason = "Christmas"};
+  const FreezeWindow next{.starts_at = at("2026-12-28T08:00:00Z"), .ends_at = at("2026-12-29"), .reason = "migration"};
   const auto frozen = find_active_freeze({next, weekend("UTC"), christmas}, at("2026-12-24T18:00:00Z"));
   ASSERT_TRUE(frozen);
   EXPECT_EQ(frozen->reason, "Christmas") << "it is active now";
-  EXPECT_EQ(format_time(frozen->until), "2026-12-29T00:00:00.000Z");
+  EXPECT_EQ(format_timestamp(frozen->ends_at), "2026-12-29T00:00:00.000Z");
   EXPECT_FALSE(find_active_freeze({christmas, weekend("UTC")}, at("2026-12-24T16:00:00Z")));
 }
 
 TEST(Freezes, CanBeWithoutAnEnd) {
-  Freeze week = weekend("UTC");
+  FreezeWindow week = weekend("UTC");
   week.weekly = parse_weekly_range("Mon 08:00-Fri 16:00").value();
   const auto frozen = find_active_freeze({week, weekend("UTC")}, at("2026-07-04"));
   ASSERT_TRUE(frozen);
-  EXPECT_GT(frozen->until, at("2027-07-04"));
+  EXPECT_GT(frozen->ends_at, at("2027-07-04"));
 }
 
 TEST(Freezes, ParseAndFormatWeeklyPeriods) {

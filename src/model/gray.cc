@@ -212,7 +212,7 @@ std::uint32_t GrayRule::slot_count() const {
 }
 
 bool is_valid_member_name(std::string_view name) {
-  return !name.empty() && name.size() <= kMaxMemberBytes && validate_label(name, "name").has_value();
+  return !name.empty() && name.size() <= kMaxMemberBytes && validate_display_text(name, "name").has_value();
 }
 
 Result<> validate_gray_rule(const GrayRule& rule) {

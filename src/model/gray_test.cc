@@ -172,7 +172,7 @@ TEST(GrayReleases, CannotExceed100PercentForTheSameInstances) {
   const auto refused = allocate_slots(second, 50 * kPercent, std::span(&first, 1));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
-  EXPECT_EQ(refused.error().details, R"({"left":30})");
+  EXPECT_EQ(refused.error().details_json, R"({"left":30})");
   EXPECT_TRUE(second.slots.empty());
   second.labels = {"blue"};  // rules with labels are tried first
   EXPECT_TRUE(allocate_slots(second, 100 * kPercent, std::span(&first, 1)));

@@ -34,7 +34,7 @@ struct InstanceStateCounts {
 };
 
 // What an instance has said about the content that it has got last.
-enum class ReportedState : unsigned char {
+enum class ReportedApplyState : unsigned char {
   none,      // it does not report that it has applied a content
   pending,  // it has reported on an earlier content, but not yet on this one
   applying,  // it works on it, which can take minutes
@@ -45,7 +45,7 @@ enum class ReportedState : unsigned char {
 // What all nodes together know about one instance of one config. Times are by the clock of the node that has asked the
 // others, so the same event can differ by some milliseconds between two answers.
 struct Instance {
-  std::string address;
+  std::string config_address;
   std::string name{};      // as it has sent it; may be empty. Untrusted
   std::string ip{};   // the one that it has sent, otherwise that of its connection
   std::string user_agent{};    // User-Agent; may be empty
@@ -53,7 +53,7 @@ struct Instance {
   InstanceIdentity identity{};
 
   // Its credential is part of its identity, so nobody can speak for the instance of another one.
-  std::string owner{};        // the name of its user or access key; without a login, its network
+  std::string principal_name{};        // the name of its user or access key; without a login, its network
   bool is_anonymous = false;  // it has no credential
   // The first one that its access key is for; may be empty. Unlike that of `identity`, the instance cannot choose it.
   std::string access_key_application{};
@@ -75,17 +75,17 @@ struct Instance {
   // Its last sign of life: a wait that began or ended, a report, or a request that names the content that it has. A
   // program that ends at each start also reads, so a read without such a name is none.
   Timestamp last_alive_at{};
-  Timestamp last_cold_read_at{};  // its last read without such a name
+  Timestamp last_unconditional_read_at{};  // its last read without such a name
   Timestamp last_disconnect_at{};  // when it, or a proxy, last broke off a wait
   // When it has started again: a wait broke off, and the next request was a fresh read. The last few, oldest first.
-  std::vector<Timestamp> restarts{};
+  std::vector<Timestamp> restart_times{};
   std::chrono::milliseconds max_poll_gap{};  // the longest usual time between two of its waits
 
-  ReportedState reported_state = ReportedState::none;
+  ReportedApplyState reported_state = ReportedApplyState::none;
   InstanceState state = InstanceState::unknown;
 
   // What a GrayRule calls it.
-  const std::string& member_name() const { return name.empty() ? ip : name; }
+  const std::string& name_or_ip() const { return name.empty() ? ip : name; }
 };
 
 }  // namespace cc

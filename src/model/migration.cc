@@ -16,19 +16,19 @@ bool is_migrated_product(std::string_view name) {
 
 }  // namespace
 
-std::string_view source_product(std::string_view source) {
+std::string_view migration_source_product(std::string_view source) {
   const std::string_view product = source.substr(0, source.find(':'));
   return is_migrated_product(product) ? product : std::string_view();
 }
 
-bool is_same_source(std::string_view a, std::string_view b) {
-  return a == b || a == kUnknownSource || b == kUnknownSource || a == source_product(b) || b == source_product(a);
+bool is_same_migration_source(std::string_view a, std::string_view b) {
+  return a == b || a == kUnknownMigrationSource || b == kUnknownMigrationSource || a == migration_source_product(b) || b == migration_source_product(a);
 }
 
-std::string make_imported_author(std::string_view source, std::string_view name) {
-  const std::string escaped = escape_unprintable(name, Limits{}.max_name_bytes / 2);
-  const bool is_readable = !escaped.empty() && validate_label(escaped, "author");
-  return std::string(source_product(source)) + '/' + (is_readable ? escaped : "unknown");
+std::string make_imported_author(std::string_view source, std::string_view author_name) {
+  const std::string escaped = escape_unprintable(author_name, SizeLimits{}.max_name_bytes / 2);
+  const bool is_readable = !escaped.empty() && validate_display_text(escaped, "author");
+  return std::string(migration_source_product(source)) + '/' + (is_readable ? escaped : "unknown");
 }
 
 bool is_imported_author(std::string_view author) {

@@ -11,17 +11,17 @@
 namespace cc {
 
 // Of a migration that names no source.
-inline constexpr std::string_view kUnknownSource = "unknown";
+inline constexpr std::string_view kUnknownMigrationSource = "unknown";
 // In one import. Applying them delays all other changes.
 inline constexpr std::size_t kMaxImportedReleases = 5000;
 
 // "apollo", "nacos", "consul" or "spring"; empty for any other source.
-std::string_view source_product(std::string_view source);
+std::string_view migration_source_product(std::string_view source);
 // False only if they are known to differ.
-bool is_same_source(std::string_view a, std::string_view b);
+bool is_same_migration_source(std::string_view a, std::string_view b);
 
 // "apollo/zhang". No user and no access key can have such a name. requires: `source` has a product
-std::string make_imported_author(std::string_view source, std::string_view name);
+std::string make_imported_author(std::string_view source, std::string_view author_name);
 // If so, the time of the release is that in the other product, and not that of its commit.
 bool is_imported_author(std::string_view author);
 

@@ -26,7 +26,7 @@ bool is_nacos_name_char(char c) {
 bool is_nacos_name(std::string_view name) {
   if (std::ranges::all_of(name, is_nacos_name_char)) return true;
   const auto is_allowed = [](char c) { return static_cast<unsigned char>(c) >= 0x80 || is_nacos_name_char(c); };
-  return std::ranges::all_of(name, is_allowed) && validate_label(name, "name").has_value();
+  return std::ranges::all_of(name, is_allowed) && validate_display_text(name, "name").has_value();
 }
 
 Result<> validate_mapping_target(const Mapping& mapping) {
@@ -61,10 +61,10 @@ Result<MappingKind> parse_mapping_kind(std::string_view text) {
 Result<> validate_external_name(MappingKind kind, std::string_view name) {
   const std::string_view subject = kMappedNames[std::to_underlying(kind)];
   if (name.empty()) return fail(errors::MappedNameMissing{.what = localize_noun(subject)});
-  if (name.size() > Limits{}.max_config_name_bytes)
-    return fail(errors::MappedNameTooLong{.what = localize_noun(subject), .limit = Limits{}.max_config_name_bytes});
+  if (name.size() > SizeLimits{}.max_config_name_bytes)
+    return fail(errors::MappedNameTooLong{.what = localize_noun(subject), .limit = SizeLimits{}.max_config_name_bytes});
   if (kind == MappingKind::consul_datacenter) return validate_name(name, subject);
-  if (kind == MappingKind::spring_label) return validate_label(name, subject);  // a branch of Git may contain '/'
+  if (kind == MappingKind::spring_label) return validate_display_text(name, subject);  // a branch of Git may contain '/'
   if (is_nacos_name(name)) return {};
   return fail(errors::InvalidMappedName{.what = localize_noun(subject), .name = name});
 }
@@ -84,14 +84,14 @@ bool matches_wildcards(std::string_view pattern, std::string_view name) {
   return name.ends_with(pattern);
 }
 
-std::optional<NacosGroupPattern> parse_group_pattern(MappingKind kind, std::string_view name) {
+std::optional<NacosGroupPattern> parse_nacos_group_pattern(MappingKind kind, std::string_view name) {
   const std::size_t slash = name.find('/');
   if (kind != MappingKind::nacos_group || slash == std::string_view::npos) return std::nullopt;
   return NacosGroupPattern{.group = name.substr(0, slash), .pattern = name.substr(slash + 1)};
 }
 
 Result<> validate_mapping_name(MappingKind kind, std::string_view name) {
-  const auto entry = parse_group_pattern(kind, name);
+  const auto entry = parse_nacos_group_pattern(kind, name);
   if (!entry) return validate_external_name(kind, name);
   std::string example(entry->pattern);
   std::ranges::replace(example, '*', 'x');
@@ -124,19 +124,19 @@ Result<std::vector<Mapping>> parse_mappings(MappingKind kind, std::string_view t
 
 NameMappings::NameMappings(const std::vector<Mapping>& mappings) {
   for (const Mapping& mapping : mappings)
-    targets_[mapping.kind][mapping.name] = mapping.target;
-  const auto groups = targets_.find(MappingKind::nacos_group);
-  if (groups == targets_.end()) return;
+    targets_by_kind_[mapping.kind][mapping.name] = mapping.target;
+  const auto groups = targets_by_kind_.find(MappingKind::nacos_group);
+  if (groups == targets_by_kind_.end()) return;
   const auto rank = [](const PatternIndex::Entry& entry) {
     return std::pair(!entry.pattern.contains('*'), entry.pattern.size());
   };
   for (const auto& [name, target] : groups->second) {
-    const auto group_pattern = parse_group_pattern(MappingKind::nacos_group, name);
+    const auto group_pattern = parse_nacos_group_pattern(MappingKind::nacos_group, name);
     if (!group_pattern) continue;
-    PatternIndex& index = pattern_indexes_[std::string(group_pattern->group)];
-    index.prefix_sizes.insert(group_pattern->prefix().size());
+    PatternIndex& index = patterns_by_group_[std::string(group_pattern->group)];
+    index.prefix_lengths.insert(group_pattern->prefix().size());
     index.targets.insert(target);
-    std::vector<PatternIndex::Entry>& entries = index.by_prefix[std::string(group_pattern->prefix())];
+    std::vector<PatternIndex::Entry>& entries = index.entries_by_prefix[std::string(group_pattern->prefix())];
     const PatternIndex::Entry entry{.pattern = std::string(group_pattern->pattern), .target = target};
     entries.insert(std::ranges::upper_bound(entries, rank(entry), std::greater<>(), rank), entry);
   }
@@ -151,7 +151,7 @@ NameMappings NameMappings::with_mapping(const Mapping& changed) const {
 
 std::vector<Mapping> NameMappings::list() const {
   std::vector<Mapping> mappings;
-  for (const auto& [kind, targets] : targets_) {
+  for (const auto& [kind, targets] : targets_by_kind_) {
     for (const auto& [name, target] : targets)
       mappings.push_back({.kind = kind, .name = name, .target = target});
   }
@@ -159,18 +159,18 @@ std::vector<Mapping> NameMappings::list() const {
 }
 
 std::string NameMappings::resolve(MappingKind kind, std::string_view name) const {
-  if (const auto targets = targets_.find(kind); targets != targets_.end()) {
+  if (const auto targets = targets_by_kind_.find(kind); targets != targets_by_kind_.end()) {
     if (const auto it = targets->second.find(name); it != targets->second.end()) return it->second;
   }
   return std::string(name);
 }
 
 std::string NameMappings::resolve_nacos_application(std::string_view group, std::string_view data_id) const {
-  if (const auto found = pattern_indexes_.find(group); found != pattern_indexes_.end()) {
+  if (const auto found = patterns_by_group_.find(group); found != patterns_by_group_.end()) {
     const PatternIndex& index = found->second;
-    for (auto size = index.prefix_sizes.lower_bound(data_id.size()); size != index.prefix_sizes.end(); ++size) {
-      const auto entries = index.by_prefix.find(data_id.substr(0, *size));
-      if (entries == index.by_prefix.end()) continue;
+    for (auto size = index.prefix_lengths.lower_bound(data_id.size()); size != index.prefix_lengths.end(); ++size) {
+      const auto entries = index.entries_by_prefix.find(data_id.substr(0, *size));
+      if (entries == index.entries_by_prefix.end()) continue;
       for (const PatternIndex::Entry& entry : entries->second) {
         if (matches_wildcards(entry.pattern, data_id)) return entry.target;
       }
@@ -179,9 +179,9 @@ std::string NameMappings::resolve_nacos_application(std::string_view group, std:
   return resolve(MappingKind::nacos_group, group);
 }
 
-bool NameMappings::can_resolve_to(std::string_view group, std::string_view application) const {
-  const auto found = pattern_indexes_.find(group);
-  return (found != pattern_indexes_.end() && found->second.targets.contains(application)) ||
+bool NameMappings::can_group_resolve_to(std::string_view group, std::string_view application) const {
+  const auto found = patterns_by_group_.find(group);
+  return (found != patterns_by_group_.end() && found->second.targets.contains(application)) ||
          resolve(MappingKind::nacos_group, group) == application;
 }
 
@@ -193,8 +193,8 @@ ConfigAddress NameMappings::resolve_nacos_address(std::string_view tenant, std::
 }
 
 std::vector<std::string> NameMappings::datacenters() const {
-  const auto targets = targets_.find(MappingKind::consul_datacenter);
-  if (targets == targets_.end()) return {"dc1"};
+  const auto targets = targets_by_kind_.find(MappingKind::consul_datacenter);
+  if (targets == targets_by_kind_.end()) return {"dc1"};
   std::vector<std::string> names;
   for (const auto& mapping : targets->second)
     names.push_back(mapping.first);

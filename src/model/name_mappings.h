@@ -35,7 +35,7 @@ inline constexpr std::string_view kLocalDatacenter = "local";
 inline constexpr std::uint64_t kMaxMappings = 10'000;
 
 // Spring clients with such a label read the cluster `default` if there is no cluster of that name.
-constexpr bool is_default_branch(std::string_view label) {
+constexpr bool is_default_git_branch(std::string_view label) {
   return label == "main" || label == "master";
 }
 
@@ -55,7 +55,7 @@ struct NacosGroupPattern {
   std::string_view prefix() const { return pattern.substr(0, pattern.find('*')); }
 };
 // Views into the name of a mapping; nullopt if it is no such name.
-std::optional<NacosGroupPattern> parse_group_pattern(MappingKind kind, std::string_view name);
+std::optional<NacosGroupPattern> parse_nacos_group_pattern(MappingKind kind, std::string_view name);
 
 // invalid_argument if no client can send this name.
 Result<> validate_external_name(MappingKind kind, std::string_view name);
@@ -82,15 +82,15 @@ class NameMappings {
   // The first of: the target of exactly this dataId; of the matching pattern with the longest prefix, and of these the
   // longest pattern; of the group; the group itself.
   std::string resolve_nacos_application(std::string_view group, std::string_view data_id) const;
-  bool has_group_patterns(std::string_view group) const { return pattern_indexes_.contains(group); }
+  bool has_group_patterns(std::string_view group) const { return patterns_by_group_.contains(group); }
   // Whether the group, or one of its parts, has this target.
-  bool can_resolve_to(std::string_view group, std::string_view application) const;
+  bool can_group_resolve_to(std::string_view group, std::string_view application) const;
   // The config that a Nacos client reads with these names, in the cluster `default`. The names are not checked.
   ConfigAddress resolve_nacos_address(std::string_view tenant, std::string_view group, std::string_view data_id) const;
   // The names for which Consul's API answers, sorted; "dc1" if none is mapped. An agent reports the first as its own.
   std::vector<std::string> datacenters() const;
 
-  bool operator==(const NameMappings& other) const { return targets_ == other.targets_; }
+  bool operator==(const NameMappings& other) const { return targets_by_kind_ == other.targets_by_kind_; }
 
  private:
   // An index of the parts of one group, so that a read does not try all patterns.
@@ -98,13 +98,13 @@ class NameMappings {
     struct Entry {
       std::string pattern, target;
     };
-    std::map<std::string, std::vector<Entry>, std::less<>> by_prefix;  // each list in order of precedence
-    std::set<std::size_t, std::greater<>> prefix_sizes;
+    std::map<std::string, std::vector<Entry>, std::less<>> entries_by_prefix;  // each list in order of precedence
+    std::set<std::size_t, std::greater<>> prefix_lengths;
     std::set<std::string, std::less<>> targets;
   };
 
-  std::map<MappingKind, std::map<std::string, std::string, std::less<>>> targets_;
-  std::map<std::string, PatternIndex, std::less<>> pattern_indexes_;  // by group
+  std::map<MappingKind, std::map<std::string, std::string, std::less<>>> targets_by_kind_;
+  std::map<std::string, PatternIndex, std::less<>> patterns_by_group_;  // by group
 };
 
 }  // namespace cc

@@ -19,7 +19,7 @@ struct ProjectionStatus {
     std::string error;  // why it does not respond
   };
 
-  struct Connections {
+  struct ConnectionCounts {
     std::uint64_t open = 0, in_use = 0;
   };
 
@@ -30,8 +30,8 @@ struct ProjectionStatus {
   std::string error;                 // why the projection is stopped; "" if it is running
   std::vector<Endpoint> endpoints;
   // Since this node started.
-  std::uint64_t batches = 0, errors = 0, connects = 0, rewinds = 0;
-  Connections connections{};
+  std::uint64_t batch_count = 0, error_count = 0, connect_count = 0, rewind_count = 0;
+  ConnectionCounts connections{};
 };
 
 }  // namespace cc

@@ -4,7 +4,7 @@
 
 namespace cc {
 
-std::string quote(std::string_view text) {
+std::string quote_for_message(std::string_view text) {
   constexpr std::size_t kMaxBytes = 80;
   return '"' + escape_unprintable(text, kMaxBytes, "\"\\") + '"';
 }

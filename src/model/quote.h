@@ -7,6 +7,6 @@
 namespace cc {
 
 // escape_unprintable() in quotation marks, cut after 80 bytes.
-std::string quote(std::string_view text);
+std::string quote_for_message(std::string_view text);
 
 }  // namespace cc

@@ -31,7 +31,7 @@ std::string strip_credentials(std::string_view url) {
 
 }  // namespace
 
-ReleaseSource sanitize_source(ReleaseSource source) {
+ReleaseSource sanitize_release_source(ReleaseSource source) {
   source.repository = strip_credentials(source.repository);
   if (source.repository.ends_with('/')) source.repository.pop_back();
   if (source.repository.ends_with(".git")) source.repository.resize(source.repository.size() - 4);
@@ -68,7 +68,7 @@ ReleaseSource parse_release_source(const std::string& text) {
 }
 
 std::string format_pipeline_header(const PipelineRun& run) {
-  const ReleaseSource source = sanitize_source(run.source);
+  const ReleaseSource source = sanitize_release_source(run.source);
   return fmt::format("repository={}&commit={}&run={}&force={}", percent_encode(source.repository), source.commit,
                      percent_encode(source.run_url), run.force);
 }
@@ -83,7 +83,7 @@ PipelineRun parse_pipeline_header(std::string_view text) {
     if (name == "run") run.source.run_url = value;
     if (name == "force") run.force = value == "true";
   }
-  run.source = sanitize_source(std::move(run.source));
+  run.source = sanitize_release_source(std::move(run.source));
   return run;
 }
 

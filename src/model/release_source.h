@@ -17,7 +17,7 @@ struct ReleaseSource {
 };
 
 // Makes an untrusted source fit to be stored and shown: short, printable, and without credentials in its URLs.
-ReleaseSource sanitize_source(ReleaseSource source);
+ReleaseSource sanitize_release_source(ReleaseSource source);
 
 // The stored form, a JSON object. It is never empty: the empty text means that a content has no source.
 std::string serialize_release_source(const ReleaseSource& source);

@@ -11,7 +11,7 @@ TEST(ReleaseSource, HasNoCredentialsAndOnlySchemesOfTheWeb) {
         std::pair("https://git.example/a/b?token=secret", "https://git.example/a/b"),
         std::pair("https://git.example/a?user=li@secret", ""), std::pair("git@git.example:a/b.git", "git.example:a/b"),
         std::pair("ssh://li:secret@git.example/a/b", "git.example/a/b")})
-    EXPECT_EQ(sanitize_source({.repository = remote}).repository, expected);
+    EXPECT_EQ(sanitize_release_source({.repository = remote}).repository, expected);
 }
 
 TEST(ReleaseSource, CannotBeStatedAsVerified) {

@@ -113,11 +113,11 @@ std::string Scope::to_string() const {
   return text.empty() ? "everywhere" : text;
 }
 
-std::string format_key_actor(std::string_view id, std::string_view name) {
+std::string format_access_key_actor(std::string_view id, std::string_view name) {
   return name.empty() ? fmt::format("{}{}", kKeyActorPrefix, id) : fmt::format("{}{}:{}", kKeyActorPrefix, name, id);
 }
 
-KeyActor parse_key_actor(std::string_view actor) {
+AccessKeyActor parse_access_key_actor(std::string_view actor) {
   if (!actor.starts_with(kKeyActorPrefix)) return {};
   actor.remove_prefix(kKeyActorPrefix.size());
   const std::size_t colon = actor.rfind(':');
@@ -125,24 +125,24 @@ KeyActor parse_key_actor(std::string_view actor) {
   return {.id = actor.substr(colon + 1), .name = actor.substr(0, colon)};
 }
 
-bool expires_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now) {
+bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now) {
   if (!expires_at || *expires_at <= now) return false;
   const std::chrono::milliseconds lifetime = *expires_at - created_at;
   return lifetime >= std::chrono::days(1) &&
          *expires_at - now <= std::min<std::chrono::milliseconds>(std::chrono::days(14), lifetime / 3);
 }
 
-std::vector<Permission> permissions_to_create_key(Role role, bool can_read_secrets) {
+std::vector<Permission> key_creation_permissions(Role role, bool can_read_secrets) {
   std::vector<Permission> needed{Permission::manage_keys};
-  for (const Permission permission : kPermissions) {
+  for (const Permission permission : kAllPermissions) {
     if (role_allows(role, permission)) needed.push_back(permission);
   }
   if (can_read_secrets) needed.push_back(Permission::reveal);
   return needed;
 }
 
-bool is_missing_key_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing) {
-  const std::vector<Permission> needed = permissions_to_create_key(key.role, key.can_read_secrets);
+bool is_missing_key_creation_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing) {
+  const std::vector<Permission> needed = key_creation_permissions(key.role, key.can_read_secrets);
   return std::ranges::any_of(access_key_scopes(key.environment, key.applications), [&](const Scope& scope) {
     return std::ranges::any_of(needed, [&](Permission permission) { return is_missing(permission, scope); });
   });

@@ -37,7 +37,7 @@ enum class Permission {
   inspect,    // see users, teams, access keys, rules, who has access, and change requests without their contents
 };
 std::string_view to_string(Permission permission) noexcept;
-inline constexpr std::array kPermissions{
+inline constexpr std::array kAllPermissions{
     Permission::read,         Permission::reveal,      Permission::read_draft,          Permission::edit_draft,
     Permission::publish,      Permission::remove,      Permission::manage_applications, Permission::manage_environments,
     Permission::manage_users, Permission::manage_keys, Permission::read_audit,          Permission::operate,
@@ -111,22 +111,22 @@ struct AccessKey {
 };
 
 // What history, audit records and messages call an access key: "key:ck_5c0e", with a name "key:shop-ci:ck_5c0e".
-std::string format_key_actor(std::string_view id, std::string_view name);
+std::string format_access_key_actor(std::string_view id, std::string_view name);
 // The reverse. The parts refer to `actor`; both are empty if it is no access key.
-struct KeyActor {
+struct AccessKeyActor {
   std::string_view id, name;
 };
-KeyActor parse_key_actor(std::string_view actor);
+AccessKeyActor parse_access_key_actor(std::string_view actor);
 
 // Whether an access key is in its last 14 days, or in the last third of its life if that is shorter. Never for one that
 // was made for less than a day, or has expired.
-bool expires_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now);
+bool is_expiring_soon(Timestamp created_at, std::optional<Timestamp> expires_at, Timestamp now);
 
 // What a user needs in each scope of an access key to create it.
-std::vector<Permission> permissions_to_create_key(Role role, bool can_read_secrets);
+std::vector<Permission> key_creation_permissions(Role role, bool can_read_secrets);
 
 // Whether `is_missing` is true for one of these permissions in one of the key's scopes.
-bool is_missing_key_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing);
+bool is_missing_key_creation_permission(const AccessKey& key, const std::function<bool(Permission, const Scope&)>& is_missing);
 
 // The scopes of an access key: one for each application, or one for all of them.
 std::vector<Scope> access_key_scopes(const std::string& environment, const std::vector<std::string>& applications);

@@ -15,7 +15,7 @@ constexpr std::array kRoles{Role::admin,     Role::developer, Role::publisher, R
 
 std::string role_permissions(Role role) {
   std::string text;
-  for (const Permission permission : kPermissions) {
+  for (const Permission permission : kAllPermissions) {
     if (role_allows(role, permission)) text.append(text.empty() ? "" : " ").append(to_string(permission));
   }
   return text;
@@ -54,23 +54,23 @@ TEST(Scopes, DescribeWhereTheyApply) {
 }
 
 TEST(KeyActor, HasTheNameAndTheIdOfAnAccessKey) {
-  EXPECT_EQ(format_key_actor("ck_1", ""), "key:ck_1");
-  EXPECT_EQ(format_key_actor("ck_1", "shop-ci"), "key:shop-ci:ck_1");
-  EXPECT_EQ(parse_key_actor("key:ck_1").id, "ck_1");
-  EXPECT_EQ(parse_key_actor("key:a:ck_2:ck_1").id, "ck_1") << "a name cannot stand for another access key";
-  EXPECT_EQ(parse_key_actor("key:a:ck_2:ck_1").name, "a:ck_2");
-  EXPECT_EQ(parse_key_actor("zhang").id, "");
+  EXPECT_EQ(format_access_key_actor("ck_1", ""), "key:ck_1");
+  EXPECT_EQ(format_access_key_actor("ck_1", "shop-ci"), "key:shop-ci:ck_1");
+  EXPECT_EQ(parse_access_key_actor("key:ck_1").id, "ck_1");
+  EXPECT_EQ(parse_access_key_actor("key:a:ck_2:ck_1").id, "ck_1") << "a name cannot stand for another access key";
+  EXPECT_EQ(parse_access_key_actor("key:a:ck_2:ck_1").name, "a:ck_2");
+  EXPECT_EQ(parse_access_key_actor("zhang").id, "");
 }
 
 TEST(ExpiresSoon, IsTheLastTwoWeeksOrTheLastThird) {
   const auto hour = [](int number) { return Timestamp{} + std::chrono::hours(number); };
-  EXPECT_FALSE(expires_soon(hour(0), hour(90 * 24), hour(75 * 24)));
-  EXPECT_TRUE(expires_soon(hour(0), hour(90 * 24), hour(76 * 24)));
-  EXPECT_FALSE(expires_soon(hour(0), hour(72), hour(47)));
-  EXPECT_TRUE(expires_soon(hour(0), hour(72), hour(48)));
-  EXPECT_FALSE(expires_soon(hour(0), hour(72), hour(72))) << "it has expired";
-  EXPECT_FALSE(expires_soon(hour(0), hour(12), hour(11))) << "it was made for one task";
-  EXPECT_FALSE(expires_soon(hour(0), std::nullopt, hour(11)));
+  EXPECT_FALSE(is_expiring_soon(hour(0), hour(90 * 24), hour(75 * 24)));
+  EXPECT_TRUE(is_expiring_soon(hour(0), hour(90 * 24), hour(76 * 24)));
+  EXPECT_FALSE(is_expiring_soon(hour(0), hour(72), hour(47)));
+  EXPECT_TRUE(is_expiring_soon(hour(0), hour(72), hour(48)));
+  EXPECT_FALSE(is_expiring_soon(hour(0), hour(72), hour(72))) << "it has expired";
+  EXPECT_FALSE(is_expiring_soon(hour(0), hour(12), hour(11))) << "it was made for one task";
+  EXPECT_FALSE(is_expiring_soon(hour(0), std::nullopt, hour(11)));
 }
 
 }  // namespace

@@ -18,9 +18,9 @@ constexpr std::string_view kRolloutPrefix = "rollout-";
 // A share, and the instances beside it.
 using Exposure = std::pair<std::uint32_t, std::uint32_t>;
 
-std::vector<Exposure> step_exposures(const RequiredSteps& steps) {
+std::vector<Exposure> step_exposures(const RequiredRolloutSteps& steps) {
   std::vector<Exposure> exposures;
-  if (steps.instances != 0) exposures.emplace_back(0, steps.instances);
+  if (steps.instance_count != 0) exposures.emplace_back(0, steps.instance_count);
   for (const std::uint32_t share : steps.shares)
     exposures.emplace_back(share, 0);
   return exposures;
@@ -28,15 +28,15 @@ std::vector<Exposure> step_exposures(const RequiredSteps& steps) {
 
 }  // namespace
 
-RequiredSteps RequiredSteps::from_gray_steps(const GraySteps& steps) {
-  return {.instances = steps.instances, .shares = steps.shares, .interval = steps.interval};
+RequiredRolloutSteps RequiredRolloutSteps::from_gray_steps(const GraySteps& steps) {
+  return {.instance_count = steps.instances, .shares = steps.shares, .interval = steps.interval};
 }
 
-GraySteps RequiredSteps::to_gray_steps() const {
-  return {.instances = instances, .shares = shares, .interval = interval, .promote = true};
+GraySteps RequiredRolloutSteps::to_gray_steps() const {
+  return {.instances = instance_count, .shares = shares, .interval = interval, .promote = true};
 }
 
-bool satisfies_required_steps(const RequiredSteps& steps, const RequiredSteps& required) {
+bool satisfies_required_steps(const RequiredRolloutSteps& steps, const RequiredRolloutSteps& required) {
   const std::vector<Exposure> actual = step_exposures(steps), limits = step_exposures(required);
   if (required.interval.count() <= 0) return true;
   for (std::size_t i = 0; i <= actual.size(); ++i) {
@@ -46,16 +46,16 @@ bool satisfies_required_steps(const RequiredSteps& steps, const RequiredSteps& r
   return true;
 }
 
-RequiredSteps merge_required_steps(const RequiredSteps& first, const RequiredSteps& second) {
+RequiredRolloutSteps merge_required_steps(const RequiredRolloutSteps& first, const RequiredRolloutSteps& second) {
   if (satisfies_required_steps(first, second)) return first;
   if (satisfies_required_steps(second, first)) return second;
   std::vector<Exposure> longer = step_exposures(first), shorter = step_exposures(second);
   if (longer.size() < shorter.size()) longer.swap(shorter);
-  RequiredSteps merged{.interval = std::max(first.interval, second.interval)};
+  RequiredRolloutSteps merged{.interval = std::max(first.interval, second.interval)};
   for (std::size_t i = 0; i < longer.size(); ++i) {
     const auto [share, instances] = i < shorter.size() ? std::min(longer[i], shorter[i]) : longer[i];
     if (instances != 0) {
-      merged.instances = instances;
+      merged.instance_count = instances;
     } else {
       merged.shares.push_back(share);
     }
@@ -63,15 +63,15 @@ RequiredSteps merge_required_steps(const RequiredSteps& first, const RequiredSte
   return merged;
 }
 
-std::string to_string(const RequiredSteps& steps) {
+std::string to_string(const RequiredRolloutSteps& steps) {
   std::vector<std::string> parts;
-  if (steps.instances != 0) parts.push_back(std::to_string(steps.instances));
+  if (steps.instance_count != 0) parts.push_back(std::to_string(steps.instance_count));
   for (const std::uint32_t share : steps.shares)
     parts.push_back(format_slot_percent(share) + "%");
   return fmt::format("{} every {}", fmt::join(parts, ","), format_duration(steps.interval));
 }
 
-std::string rollout_name(std::uint64_t revision) {
+std::string make_rollout_name(std::uint64_t revision) {
   return fmt::format("{}{}", kRolloutPrefix, revision);
 }
 
@@ -80,7 +80,7 @@ std::optional<std::uint64_t> parse_rollout_revision(std::string_view gray_name) 
   const std::string_view digits = gray_name.substr(kRolloutPrefix.size());
   std::uint64_t revision = 0;
   std::from_chars(digits.data(), digits.data() + digits.size(), revision);
-  return rollout_name(revision) == gray_name ? std::optional(revision) : std::nullopt;
+  return make_rollout_name(revision) == gray_name ? std::optional(revision) : std::nullopt;
 }
 
 std::string_view to_string(RolloutStatus::Phase phase) {

@@ -8,9 +8,9 @@
 
 namespace cc {
 
-using Scopes = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
+using ScopeSet = std::set<std::pair<std::string, std::string>>;  // environment and application; "": any
 
-inline bool is_in_scopes(const Scopes& scopes, std::string_view environment, std::string_view application) {
+inline bool is_in_scopes(const ScopeSet& scopes, std::string_view environment, std::string_view application) {
   const auto has = [&](std::string_view env, std::string_view app) {
     return scopes.contains({std::string(env), std::string(app)});
   };

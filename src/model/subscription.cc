@@ -26,10 +26,10 @@ constexpr auto kReceiverTypes = std::to_array<EnumName<ReceiverType>>({{"webhook
                                                            {"email", ReceiverType::email},
                                                            {"spring-refresh", ReceiverType::spring_refresh},
                                                            {"spring-bus-refresh", ReceiverType::spring_bus_refresh}});
-constexpr auto kLanguages = std::to_array<EnumName<Language>>({{"en", Language::english}, {"zh", Language::chinese}});
-constexpr auto kDeliveryStates = std::to_array<EnumName<Delivery::State>>({{"delivered", Delivery::State::delivered},
-                                                                        {"failed", Delivery::State::failed},
-                                                                        {"waiting", Delivery::State::waiting}});
+constexpr auto kLanguages = std::to_array<EnumName<NotificationLanguage>>({{"en", NotificationLanguage::english}, {"zh", NotificationLanguage::chinese}});
+constexpr auto kDeliveryStates = std::to_array<EnumName<NotificationDelivery::State>>({{"delivered", NotificationDelivery::State::delivered},
+                                                                        {"failed", NotificationDelivery::State::failed},
+                                                                        {"waiting", NotificationDelivery::State::waiting}});
 
 template <class T, std::size_t N>
 std::string_view find_enum_name(const std::array<EnumName<T>, N>& table, T value) noexcept {
@@ -54,17 +54,17 @@ Result<ReceiverType> parse_receiver_type(std::string_view text) {
   return parse_enum(kReceiverTypes, text, "form");
 }
 
-std::string_view to_string(Language language) noexcept {
+std::string_view to_string(NotificationLanguage language) noexcept {
   return find_enum_name(kLanguages, language);
 }
-Result<Language> parse_language(std::string_view text) {
+Result<NotificationLanguage> parse_language(std::string_view text) {
   return parse_enum(kLanguages, text, "language");
 }
 
-std::string_view to_string(Delivery::State state) noexcept {
-  return state == Delivery::State::unknown ? "unknown" : find_enum_name(kDeliveryStates, state);
+std::string_view to_string(NotificationDelivery::State state) noexcept {
+  return state == NotificationDelivery::State::unknown ? "unknown" : find_enum_name(kDeliveryStates, state);
 }
-Result<Delivery::State> parse_delivery_state(std::string_view text) {
+Result<NotificationDelivery::State> parse_delivery_state(std::string_view text) {
   return parse_enum(kDeliveryStates, text, "state of a delivery");
 }
 

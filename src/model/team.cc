@@ -5,20 +5,20 @@
 
 namespace cc {
 
-Grant team_admin_grant(const std::string& team) {
-  return {.role = Role::admin, .scope = {.environment = {}, .application = {}, .team = team}};
+Grant team_admin_grant(const std::string& team_name) {
+  return {.role = Role::admin, .scope = {.environment = {}, .application = {}, .team = team_name}};
 }
 
-std::vector<Grant> team_member_grants(const Team& team, bool admin) {
+std::vector<Grant> team_member_grants(const Team& team, bool is_admin) {
   std::vector<Grant> grants = team.grants;
-  if (admin) grants.push_back(team_admin_grant(team.name));
+  if (is_admin) grants.push_back(team_admin_grant(team.name));
   return grants;
 }
 
-std::string_view find_governing_team(const ConfigTeams& owners, const std::string& config) {
-  if (const auto exact = owners.find(config); exact != owners.end()) return exact->second;
+std::string_view find_governing_team(const TeamByConfigName& owners, const std::string& config_name) {
+  if (const auto exact = owners.find(config_name); exact != owners.end()) return exact->second;
   const auto strip_extension = [](std::string_view name) { return name.substr(0, name.rfind('.')); };
-  const std::string_view stem = strip_extension(config);
+  const std::string_view stem = strip_extension(config_name);
   std::string_view team;
   std::size_t best_length = 0;
   for (const auto& [name, owner] : owners) {
@@ -33,17 +33,17 @@ std::string_view find_governing_team(const ConfigTeams& owners, const std::strin
 MembershipIndex::MembershipIndex(const std::vector<Team>& teams) {
   for (const Team& team : teams) {
     for (const TeamMember& member : team.members)
-      by_user_[member.name].push_back({.team = &team, .group = {}, .admin = member.admin});
+      memberships_by_user_[member.name].push_back({.team = &team, .group = {}, .is_admin = member.is_admin});
     for (const TeamMember& group : team.groups)
-      by_group_[group.name].push_back({.team = &team, .group = group.name, .admin = group.admin});
+      memberships_by_group_[group.name].push_back({.team = &team, .group = group.name, .is_admin = group.is_admin});
   }
 }
 
 std::vector<MembershipIndex::Membership> MembershipIndex::find_memberships(const User& user) const {
   std::vector<Membership> found;
-  if (const auto it = by_user_.find(user.name); it != by_user_.end()) found = it->second;
+  if (const auto it = memberships_by_user_.find(user.name); it != memberships_by_user_.end()) found = it->second;
   for (const std::string& group : user.groups) {
-    if (const auto it = by_group_.find(group); it != by_group_.end())
+    if (const auto it = memberships_by_group_.find(group); it != memberships_by_group_.end())
       found.insert(found.end(), it->second.begin(), it->second.end());
   }
   return found;
@@ -55,7 +55,7 @@ std::vector<GrantWithSource> MembershipIndex::grants_with_sources(const User& us
   for (const Grant& grant : user.grants)
     grants.push_back({.grant = grant});
   for (const Membership& membership : find_memberships(user)) {
-    for (Grant& grant : team_member_grants(*membership.team, membership.admin))
+    for (Grant& grant : team_member_grants(*membership.team, membership.is_admin))
       grants.push_back({.grant = std::move(grant), .team = membership.team->name, .group = std::string(membership.group)});
   }
   return grants;

@@ -19,7 +19,7 @@ namespace cc {
 // A user, or a group of the directory or the provider. Names are compared exactly.
 struct TeamMember {
   std::string name;
-  bool admin = false;  // runs the team: has team_admin_grant() it
+  bool is_admin = false;  // runs the team: has team_admin_grant() it
   auto operator<=>(const TeamMember&) const = default;
 };
 
@@ -28,8 +28,8 @@ struct TeamMember {
 struct TeamRules {
   std::string environment;
   std::uint32_t approvals = 0;
-  std::vector<Freeze> freezes{};
-  std::optional<RequiredSteps> steps{};
+  std::vector<FreezeWindow> freezes{};
+  std::optional<RequiredRolloutSteps> steps{};
   bool operator==(const TeamRules&) const = default;
 };
 
@@ -47,14 +47,14 @@ struct Team {
 };
 
 // The role admin for the applications of the team, in all environments.
-Grant team_admin_grant(const std::string& team);
+Grant team_admin_grant(const std::string& team_name);
 
 // What a member of the team has by being one.
-std::vector<Grant> team_member_grants(const Team& team, bool admin);
+std::vector<Grant> team_member_grants(const Team& team, bool is_admin);
 
 // The team whose rules apply to the shared config with this name; empty: none. A config without an owner has the rules
 // of the one that it can override for clients: "redis-prod.yaml" and "redis.properties" those of "redis.yaml".
-std::string_view find_governing_team(const ConfigTeams& owners, const std::string& config);
+std::string_view find_governing_team(const TeamByConfigName& owners, const std::string& config_name);
 
 // A grant, and why a user has it.
 struct GrantWithSource {
@@ -70,7 +70,7 @@ class MembershipIndex {
   struct Membership {
     const Team* team = nullptr;
     std::string_view group{};  // empty: the team names the user
-    bool admin = false;
+    bool is_admin = false;
   };
 
   // requires: `teams` outlives this object, unchanged
@@ -84,7 +84,7 @@ class MembershipIndex {
   std::vector<Grant> effective_grants(const User& user) const;
 
  private:
-  std::unordered_map<std::string_view, std::vector<Membership>> by_user_, by_group_;
+  std::unordered_map<std::string_view, std::vector<Membership>> memberships_by_user_, memberships_by_group_;
 };
 
 }  // namespace cc

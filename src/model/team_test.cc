@@ -13,7 +13,7 @@ TEST(Memberships, GiveTheRolesOfTeamsByNameAndByGroup) {
   const Grant develops{.role = Role::developer, .scope = {.team = "sales"}};
   const std::vector<Team> teams{{.name = "sales",
                                  .members = {TeamMember{.name = "li"}},
-                                 .groups = {TeamMember{.name = "leads", .admin = true}},
+                                 .groups = {TeamMember{.name = "leads", .is_admin = true}},
                                  .grants = {develops}}};
   const MembershipIndex memberships(teams);
   User user{.name = "li", .grants = {own}};
@@ -24,7 +24,7 @@ TEST(Memberships, GiveTheRolesOfTeamsByNameAndByGroup) {
 }
 
 TEST(Memberships, DoNotTakeAUserForAGroupWithItsName) {
-  const std::vector<Team> teams{{.name = "sales", .groups = {TeamMember{.name = "leads", .admin = true}}}};
+  const std::vector<Team> teams{{.name = "sales", .groups = {TeamMember{.name = "leads", .is_admin = true}}}};
   EXPECT_THAT(MembershipIndex(teams).effective_grants(User{.name = "leads"}), IsEmpty());
 }
 

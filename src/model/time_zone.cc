@@ -6,11 +6,11 @@
 
 namespace cc {
 
-Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone, Timestamp since) {
+Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone_name, Timestamp since) {
   constexpr auto kHorizon = absl::Hours(20 * 366 * 24);
   absl::TimeZone time_zone;
-  if (zone.empty() || !absl::LoadTimeZone(zone, &time_zone)) {
-    return fail(errors::TimeZoneUnknownOnNode{.zone = zone});
+  if (zone_name.empty() || !absl::LoadTimeZone(zone_name, &time_zone)) {
+    return fail(errors::TimeZoneUnknownOnNode{.zone = zone_name});
   }
   const absl::Time begin = absl::FromUnixMillis(since.time_since_epoch().count());
   const auto offset_at = [&](absl::Time time) {

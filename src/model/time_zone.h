@@ -20,6 +20,6 @@ struct UtcOffset {
 
 // The offsets of a zone such as "Europe/Berlin" for twenty years after `since`, from the database of this machine.
 // Returns invalid_argument if the zone is unknown.
-Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone, Timestamp since);
+Result<std::vector<UtcOffset>> load_utc_offsets(const std::string& zone_name, Timestamp since);
 
 }  // namespace cc

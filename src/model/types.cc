@@ -32,20 +32,20 @@ bool is_invisible(char32_t c) {
 }  // namespace
 
 std::string_view to_string(Format format) noexcept {
-  for (const auto& [known, name] : kFormats) {
+  for (const auto& [known, name] : kFormatNames) {
     if (known == format) return name;
   }
   return "text";
 }
 
 Result<Format> parse_format(std::string_view text) {
-  for (const auto& [format, name] : kFormats) {
+  for (const auto& [format, name] : kFormatNames) {
     if (name == text) return format;
   }
   return fail(errors::UnknownConfigFormat{.format = text});
 }
 
-bool is_nacos_type(std::string_view type) noexcept {
+bool is_nacos_config_type(std::string_view type) noexcept {
   constexpr auto kTypes =
       std::to_array<std::string_view>({"properties", "xml", "json", "text", "html", "yaml", "toml", "unset"});
   return std::ranges::find(kTypes, type) != kTypes.end();
@@ -67,7 +67,7 @@ Format format_from_extension(std::string_view config_name) noexcept {
   if (dot == std::string_view::npos) return Format::text;
   const std::string_view extension = config_name.substr(dot + 1);
   if (equals_ignore_case(extension, "yml")) return Format::yaml;
-  for (const auto& [format, name] : kFormats) {
+  for (const auto& [format, name] : kFormatNames) {
     if (equals_ignore_case(extension, name)) return format;
   }
   return Format::text;
@@ -78,10 +78,10 @@ Format infer_enforced_format(std::string_view config_name) noexcept {
   return inferred == Format::env ? Format::text : inferred;
 }
 
-std::vector<std::string> format_names() {
+std::vector<std::string> supported_format_names() {
   std::vector<std::string> names;
-  names.reserve(kFormats.size());
-  for (const auto& [format, name] : kFormats)
+  names.reserve(kFormatNames.size());
+  for (const auto& [format, name] : kFormatNames)
     names.emplace_back(name);
   return names;
 }
@@ -105,55 +105,55 @@ std::string_view media_type(Format format) noexcept {
   return "text/plain; charset=utf-8";
 }
 
-Result<> validate_label(std::string_view text, std::string_view subject) {
+Result<> validate_display_text(std::string_view text, std::string_view field_name) {
   if (const std::size_t pos = find_invalid_utf8(text); pos != std::string_view::npos) {
-    return fail(errors::NameNotUtf8{.what = localize_noun(subject), .name = text, .byte = pos + 1});
+    return fail(errors::NameNotUtf8{.what = localize_noun(field_name), .name = text, .byte = pos + 1});
   }
   for (std::size_t pos = 0; pos < text.size();) {
-    const auto [c, bytes] = decode_first_char(text.substr(pos));
-    if (is_control(c) || is_invisible(c)) {
+    const auto [c, bytes] = decode_first_utf8_char(text.substr(pos));
+    if (is_control_char(c) || is_invisible(c)) {
       const std::string character = fmt::format("U+{:04X}", static_cast<std::uint32_t>(c));
-      if (is_control(c))
+      if (is_control_char(c))
         return fail(
-            errors::NameHasControlCharacter{.what = localize_noun(subject), .name = text, .character = character, .byte = pos + 1});
+            errors::NameHasControlCharacter{.what = localize_noun(field_name), .name = text, .character = character, .byte = pos + 1});
       return fail(
-          errors::NameHasInvisibleCharacter{.what = localize_noun(subject), .name = text, .character = character, .byte = pos + 1});
+          errors::NameHasInvisibleCharacter{.what = localize_noun(field_name), .name = text, .character = character, .byte = pos + 1});
     }
     pos += bytes;
   }
   return {};
 }
 
-Result<> validate_name(std::string_view name, std::string_view subject, std::size_t max_bytes) {
-  if (name.empty()) return fail(errors::NameEmpty{.what = localize_noun(subject)});
+Result<> validate_name(std::string_view name, std::string_view field_name, std::size_t max_bytes) {
+  if (name.empty()) return fail(errors::NameEmpty{.what = localize_noun(field_name)});
   if (name.size() > max_bytes) {
-    return fail(errors::NameTooLong{.what = localize_noun(subject), .name = name, .size = name.size(), .limit = max_bytes});
+    return fail(errors::NameTooLong{.what = localize_noun(field_name), .name = name, .size = name.size(), .limit = max_bytes});
   }
   if (name == "." || name == "..") {
-    return fail(errors::NameOnlyDots{.what = localize_noun(subject), .name = name});
+    return fail(errors::NameOnlyDots{.what = localize_noun(field_name), .name = name});
   }
   // Each read checks names, and most are of this kind.
   if (std::ranges::all_of(name, [](char c) { return c > ' ' && c <= '~' && c != '/'; })) return {};
-  TRYV(validate_label(name, subject));
+  TRYV(validate_display_text(name, field_name));
   char32_t last = 0;
   for (std::size_t pos = 0; pos < name.size();) {
-    const auto [c, bytes] = decode_first_char(name.substr(pos));
-    if (c == '/') return fail(errors::NameHasSlash{.what = localize_noun(subject), .name = name});
+    const auto [c, bytes] = decode_first_utf8_char(name.substr(pos));
+    if (c == '/') return fail(errors::NameHasSlash{.what = localize_noun(field_name), .name = name});
     if (pos == 0 && is_whitespace(c)) {
-      return fail(errors::NameBeginsWithBlank{.what = localize_noun(subject), .name = name});
+      return fail(errors::NameBeginsWithBlank{.what = localize_noun(field_name), .name = name});
     }
     last = c;
     pos += bytes;
   }
   if (is_whitespace(last)) {
-    return fail(errors::NameEndsWithBlank{.what = localize_noun(subject), .name = name});
+    return fail(errors::NameEndsWithBlank{.what = localize_noun(field_name), .name = name});
   }
   return {};
 }
 
 Result<> validate_config_name(std::string_view name) {
   if (name.empty()) return fail(errors::ConfigNameEmpty{});
-  if (const std::size_t max_bytes = Limits{}.max_config_name_bytes; name.size() > max_bytes) {
+  if (const std::size_t max_bytes = SizeLimits{}.max_config_name_bytes; name.size() > max_bytes) {
     return fail(errors::ConfigNameTooLong{.name = name, .size = name.size(), .limit = max_bytes});
   }
   for (std::size_t from = 0; from <= name.size();) {
@@ -175,8 +175,8 @@ Result<> validate(const ConfigAddress& address) {
   return validate_config_name(address.name);
 }
 
-AddressParts split_address(std::string_view address) noexcept {
-  AddressParts parts;
+ConfigAddressParts split_config_address(std::string_view address) noexcept {
+  ConfigAddressParts parts;
   for (std::string_view* part : {&parts.environment, &parts.application, &parts.cluster}) {
     const std::size_t slash = address.find('/');
     if (slash == std::string_view::npos) break;
@@ -191,12 +191,12 @@ Result<ConfigAddress> ConfigAddress::parse(std::string_view text) {
   if (std::ranges::count(text, '/') < 3) {
     return fail(errors::InvalidConfigKey{.text = text});
   }
-  ConfigAddress address = from_parts(split_address(text));
+  ConfigAddress address = from_parts(split_config_address(text));
   TRYV(validate(address));
   return address;
 }
 
-ConfigAddress ConfigAddress::from_parts(const AddressParts& parts) {
+ConfigAddress ConfigAddress::from_parts(const ConfigAddressParts& parts) {
   return {.environment = std::string(parts.environment),
           .application = std::string(parts.application),
           .cluster = std::string(parts.cluster),

@@ -32,10 +32,10 @@ std::string_view media_type(Format format) noexcept;
 
 // The parts of a config key or of a prefix of one, separated by slashes. Environment, application and cluster are only
 // set if a '/' follows them; `name` is the rest. Nothing is validated; the parts are views into the text.
-struct AddressParts {
+struct ConfigAddressParts {
   std::string_view environment, application, cluster, name;
 };
-AddressParts split_address(std::string_view address) noexcept;
+ConfigAddressParts split_config_address(std::string_view address) noexcept;
 
 // The address of a config: environment / application / cluster / name. A name may contain '/'.
 struct ConfigAddress {
@@ -46,12 +46,12 @@ struct ConfigAddress {
 
   // "prod/order-service/default/application.yaml". Returns the errors of validate().
   static Result<ConfigAddress> parse(std::string_view text);
-  static ConfigAddress from_parts(const AddressParts& parts);  // does not validate
+  static ConfigAddress from_parts(const ConfigAddressParts& parts);  // does not validate
   std::string to_string() const;
   auto operator<=>(const ConfigAddress&) const = default;
 };
 
-struct Limits {
+struct SizeLimits {
   std::uint64_t max_content_bytes = 1u << 20;    // bytes of one config
   std::uint64_t max_transfer_bytes = 64u << 20;  // bytes of all configs of one import or export
   std::size_t max_name_bytes = 128;              // bytes of an environment, application, cluster, user name
@@ -62,20 +62,20 @@ struct Limits {
 };
 
 // Environment, application, cluster, user, team names: printable UTF-8 without '/', control characters or
-// leading/trailing blanks; not empty, not "." or "..". The error contains `subject`.
-Result<> validate_name(std::string_view name, std::string_view subject, std::size_t max_bytes = Limits{}.max_name_bytes);
+// leading/trailing blanks; not empty, not "." or "..". The error contains `field_name`.
+Result<> validate_name(std::string_view name, std::string_view field_name, std::size_t max_bytes = SizeLimits{}.max_name_bytes);
 // Checks a config's name: the rules above apply to each segment between slashes.
 Result<> validate_config_name(std::string_view name);
 Result<> validate(const ConfigAddress& address);
 // One line of readable text, such as a display name or an owner: without control characters and invisible characters;
 // may be empty.
-Result<> validate_label(std::string_view text, std::string_view subject);
+Result<> validate_display_text(std::string_view text, std::string_view field_name);
 
 class GrayReleases;  // model/gray.h
 
 // ReleaseInfo::declared_type of a config that was a namespace of Apollo. It answers for no other namespace.
 inline constexpr std::string_view kApolloDeclaredType = "apollo";
-bool is_nacos_type(std::string_view type) noexcept;
+bool is_nacos_config_type(std::string_view type) noexcept;
 // Checks these members of a ReleaseInfo, which are sent in headers. Both may be empty.
 Result<> validate_nacos_metadata(std::string_view declared_type, std::string_view encrypted_data_key);
 
@@ -87,16 +87,16 @@ struct ReleaseInfo {
   bool deleted = false;   // whether it is a tombstone, with empty content and checksums
   Format format = Format::text;
   bool secret = false;      // must not be copied in plain text; the next release of the config is secret, too
-  std::uint64_t size = 0;   // of the content
+  std::uint64_t size_bytes = 0;   // of the content
   std::string md5, sha256;  // lower-case hex
   std::string author, comment;
-  Timestamp time{};
+  Timestamp published_at{};
   std::optional<ReleaseNumber> rolled_back_from;
   std::string draft_author{};  // the author of the draft, if `author` published another user's draft; else ""
-  std::string warnings{};      // accepted at the publication: a JSON array of {"code","line","column"}; "" for none
-  std::uint64_t change_request = 0;  // the change request that published it; 0 if there is none
+  std::string warnings_json{};      // accepted at the publication: a JSON array of {"code","line","column"}; "" for none
+  std::uint64_t change_request_id = 0;  // the change request that published it; 0 if there is none
   std::string emergency_reason{};  // the reason for bypassing approvals and freeze times; "" if it was not an emergency
-  std::string source{};     // the pipeline that wrote it (model/release_source.h); "" if there is none
+  std::string source_json{};     // the pipeline that wrote it (model/release_source.h); "" if there is none
   // The type for clients of Nacos if it is not the format, or kApolloDeclaredType; else "". Later releases inherit it.
   std::string declared_type{};
   std::string encrypted_data_key{};  // of a content that a client of Nacos has encrypted; else ""
@@ -107,11 +107,11 @@ struct ReleaseInfo {
 // reference count.
 struct Release : ReleaseInfo {
   ConfigAddress address;
-  Content content;
+  ConfigContent content;
   std::string etag;  // "\"<revision>\"", including the quotation marks; with a suffix for other forms of the release
   // Only set in the current release; 0 in releases that are read from the history.
   Revision create_revision = 0;     // revision of the first release since the last deletion of the config
-  std::uint64_t flags = 0;  // a number that clients store with the config (Consul's Flags)
+  std::uint64_t consul_flags = 0;  // a number that clients store with the config (Consul's Flags)
   // The release with its encrypted values in plain text, for callers with the permission to see them. Null if no
   // value is encrypted.
   std::shared_ptr<const Release> revealed_copy = nullptr;
@@ -129,11 +129,11 @@ struct Draft {
   std::string address;
   Format format = Format::text;
   std::string content;
-  std::uint64_t size = 0;    // size of the content, also in lists without the content
+  std::uint64_t size_bytes = 0;    // size of the content, also in lists without the content
   ReleaseNumber base_release = 0;  // the release on which the draft is based; 0 if there is none
   Revision revision = 0;     // revision of the commit that saved it
   std::string md5, author;
-  Timestamp time{};
+  Timestamp saved_at{};
   bool secret = false;  // publishing the draft makes the config secret
 };
 
@@ -141,35 +141,35 @@ struct Environment {
   std::string name, description;
   Revision revision = 0;
   Timestamp created_at{};
-  std::uint32_t order = 0;  // position in lists, from 1; 0 for after all environments with a position
+  std::uint32_t sort_order = 0;  // position in lists, from 1; 0 for after all environments with a position
   std::string color;        // one of kEnvironmentColors, or ""
   bool production = false;  // changes affect users: user interfaces highlight the environment
   std::vector<std::string>
       refuse_warnings{};        // codes of warnings that block a publication (documents/lint/check.h), or "all"
   std::uint32_t approvals = 0;  // number of approvals that a change of its published configs requires; 0 for none
-  std::vector<Freeze> freezes{};
-  std::optional<RequiredSteps> steps{};  // each change of a published config is rolled out in these steps
+  std::vector<FreezeWindow> freezes{};
+  std::optional<RequiredRolloutSteps> steps{};  // each change of a published config is rolled out in these steps
   std::vector<std::string> exempt_applications{};     // applications for which writes by other protocols go at once despite `steps`
   bool operator==(const Environment&) const = default;
 };
-struct StepsChange {
-  std::optional<RequiredSteps> value{};  // nullopt removes the rule
+struct RequiredStepsUpdate {
+  std::optional<RequiredRolloutSteps> value{};  // nullopt removes the rule
 };
 // Absent members stay as they are.
-struct EnvironmentChange {
+struct EnvironmentUpdate {
   std::string name;
   std::optional<std::string> description{};
-  std::optional<std::uint64_t> order{};  // 0: none
+  std::optional<std::uint64_t> sort_order{};  // 0: none
   std::optional<std::string> color{};    // "": none
   std::optional<bool> production{};
   std::optional<std::vector<std::string>> refuse_warnings{};  // see Environment
   std::optional<std::uint64_t> approvals{};
-  std::optional<std::vector<Freeze>> freezes{};  // replaces all freeze times; without offsets of time zones
-  std::vector<Freeze> added_freezes{};
-  std::optional<StepsChange> steps{};
+  std::optional<std::vector<FreezeWindow>> freezes{};  // replaces all freeze times; without offsets of time zones
+  std::vector<FreezeWindow> added_freezes{};
+  std::optional<RequiredStepsUpdate> steps{};
   std::optional<std::vector<std::string>> exempt_applications{};  // replaces all
 };
-using ConfigTeams =
+using TeamByConfigName =
     std::map<std::string, std::string>;  // the name of a config, in all clusters → the team that owns it
 struct Application {
   std::string name;
@@ -178,13 +178,13 @@ struct Application {
   Revision revision = 0;
   Timestamp created_at{};
   std::vector<std::string> parsers{};  // the parsers that read its configs, such as "spring-boot@3.5"; empty if unknown
-  ConfigTeams config_teams{};          // only the shared application has any
-  std::vector<std::string> anonymous_read{};  // the environments in which it is read without a credential; sorted
+  TeamByConfigName config_teams{};          // only the shared application has any
+  std::vector<std::string> anonymous_read_environments{};  // the environments in which it is read without a credential; sorted
   std::optional<Timestamp> last_changed_at{};  // not stored; in lists: the last change of a config that the caller may read
   bool operator==(const Application&) const = default;
 };
 // Patterns for environment-specific keys (documents/keys/key_patterns.h), for one application or for all.
-struct EnvironmentKeys {
+struct EnvironmentKeyPatterns {
   std::string application;  // "" for all
   std::vector<std::string> patterns;
   Revision revision = 0;
@@ -196,7 +196,7 @@ struct Cluster {
   bool operator==(const Cluster&) const = default;
 };
 
-// An entry of the audit log: user, action, target and client address. `before` and `after` are JSON objects as text.
+// An entry of the audit log: user, action, target and client address. `before_json` and `after_json` are JSON objects as text.
 // They contain no secrets and no contents of configs, only their checksums and versions.
 struct AuditRecord {
   std::uint64_t id = 0;
@@ -206,9 +206,9 @@ struct AuditRecord {
   std::string target;   // config key, user name, ...
   std::string outcome;  // "done" or the error code
   std::string message;  // error message of a refusal
-  std::string before, after;
+  std::string before_json, after_json;
   Revision revision = 0;    // 0 if nothing has changed
-  std::uint64_t count = 1;  // number of identical attempts that are combined in this record
+  std::uint64_t attempt_count = 1;  // number of identical attempts that are combined in this record
   std::string node{};       // the node that has made the record
   std::string comment{};    // not stored; that of the change of a config, while the history has it
 };

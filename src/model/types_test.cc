@@ -81,9 +81,9 @@ TEST(Names, LimitBytes) {
 
 TEST(Labels, AcceptAnyVisibleTextOnOneLine) {
   for (const char* fine : {"", "Li Lei / 李雷", " team a ", ".", "a\"b"})
-    EXPECT_TRUE(validate_label(fine, "owner")) << fine;
+    EXPECT_TRUE(validate_display_text(fine, "owner")) << fine;
   for (const char* invalid : {"a\nb", "\x1b[31mred", "\x7f", "\xc2\x9b", "\xe2\x80\xae", "\xff"}) {
-    const auto refused = validate_label(invalid, "owner");
+    const auto refused = validate_display_text(invalid, "owner");
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, Code::invalid_argument);
   }

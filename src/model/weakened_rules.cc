@@ -5,17 +5,17 @@
 namespace cc {
 namespace {
 
-bool has_same_times(const Freeze& a, const Freeze& b) {
-  if (!a.weekly || !b.weekly) return !a.weekly && !b.weekly && a.from == b.from && a.until == b.until;
-  return a.weekly->from == b.weekly->from && a.weekly->until == b.weekly->until && a.weekly->zone == b.weekly->zone;
+bool has_same_times(const FreezeWindow& a, const FreezeWindow& b) {
+  if (!a.weekly || !b.weekly) return !a.weekly && !b.weekly && a.starts_at == b.starts_at && a.ends_at == b.ends_at;
+  return a.weekly->start == b.weekly->start && a.weekly->end == b.weekly->end && a.weekly->time_zone == b.weekly->time_zone;
 }
 
 }  // namespace
 
 std::vector<std::string> find_weakened_rules(const Environment& before, const Environment& after, Timestamp now) {
-  const auto is_lifted = [&](const Freeze& freeze) {
-    return (freeze.weekly || freeze.until > now) &&
-           std::ranges::none_of(after.freezes, [&](const Freeze& remaining) { return has_same_times(freeze, remaining); });
+  const auto is_lifted = [&](const FreezeWindow& freeze) {
+    return (freeze.weekly || freeze.ends_at > now) &&
+           std::ranges::none_of(after.freezes, [&](const FreezeWindow& remaining) { return has_same_times(freeze, remaining); });
   };
   const auto is_accepted = [&](const std::string& code) {
     return std::ranges::none_of(after.refuse_warnings,

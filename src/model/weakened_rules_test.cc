@@ -12,7 +12,7 @@ using testing::IsEmpty;
 constexpr Timestamp kRulesChangedAt{std::chrono::hours(1000)};
 
 TEST(WeakenedRules, AreThoseThatPermitMore) {
-  const Freeze weekend{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value()};
+  const FreezeWindow weekend{.weekly = parse_weekly_range("Fri 16:00-Mon 08:00").value()};
   const Environment strict{.refuse_warnings = {"all"}, .approvals = 2, .freezes = {weekend}};
   const Environment lax{.refuse_warnings = {"duplicate-key"}, .approvals = 1};
   EXPECT_THAT(find_weakened_rules(strict, lax, kRulesChangedAt), ElementsAre("approvals", "freezes", "refuse_warnings"));
@@ -22,8 +22,8 @@ TEST(WeakenedRules, AreThoseThatPermitMore) {
 
 TEST(WeakenedRules, IgnoreReasonsAndFreezeTimesThatAreOver) {
   const Timestamp end = kRulesChangedAt + std::chrono::hours(1);
-  const Environment frozen{.freezes = {{.from = kRulesChangedAt, .until = end, .reason = "sale"}}};
-  const Environment renamed{.freezes = {{.from = kRulesChangedAt, .until = end, .reason = "big sale"}}};
+  const Environment frozen{.freezes = {{.starts_at = kRulesChangedAt, .ends_at = end, .reason = "sale"}}};
+  const Environment renamed{.freezes = {{.starts_at = kRulesChangedAt, .ends_at = end, .reason = "big sale"}}};
   EXPECT_THAT(find_weakened_rules(frozen, renamed, kRulesChangedAt), IsEmpty());
   EXPECT_THAT(find_weakened_rules(frozen, {}, kRulesChangedAt), ElementsAre("freezes"));
   EXPECT_THAT(find_weakened_rules(frozen, {}, end), IsEmpty());

@@ -40,16 +40,16 @@ constexpr auto kOperators = std::to_array<Operator>({
 });
 constexpr std::size_t kMaxConditionBytes = 1000;  // limits the depth of the recursion
 
-const Operator& find_operator(const Condition& condition) {
+const Operator& find_operator(const AlertCondition& condition) {
   return *std::ranges::find(kOperators, std::string_view(condition.op), &Operator::op);
 }
 
-bool uses_metric(const Condition& condition) {
-  return !condition.metric.empty() || std::ranges::any_of(condition.operands, uses_metric);
+bool uses_metric(const AlertCondition& condition) {
+  return !condition.metric_name.empty() || std::ranges::any_of(condition.operands, uses_metric);
 }
 
 // Whether it selects series by their values. A metric alone would always be an alert.
-bool is_comparison(const Condition& condition) {
+bool is_comparison(const AlertCondition& condition) {
   if (condition.op.empty()) return false;
   const Precedence precedence = find_operator(condition).precedence;
   if (precedence < kComparison) return std::ranges::all_of(condition.operands, is_comparison);
@@ -118,9 +118,9 @@ class Scanner {
   std::string_view input_, rest_;
 };
 
-std::optional<Series> parse_line(std::string_view line) {
+std::optional<MetricSample> parse_line(std::string_view line) {
   Scanner scanner(line);
-  Series series{.name = scanner.read_name()};
+  MetricSample series{.name = scanner.read_name()};
   if (scanner.consume("{")) {
     while (!scanner.consume("}")) {
       const std::string label = scanner.read_name();
@@ -148,25 +148,25 @@ const MetricInfo* find_series_metric(std::string_view series) {
   return nullptr;
 }
 
-Result<> validate_selector(const Condition& condition) {
-  const MetricInfo* metric = find_series_metric(condition.metric);
+Result<> validate_selector(const AlertCondition& condition) {
+  const MetricInfo* metric = find_series_metric(condition.metric_name);
   if (metric == nullptr) {
     std::vector<std::string_view> names;
     for (const MetricInfo& info : metric_catalog())
       names.push_back(info.name);
-    const std::string_view suggestion = find_closest_match(condition.metric, names);
+    const std::string_view suggestion = find_closest_match(condition.metric_name, names);
     return fail(errors::MetricUnknown{
-        .metric = condition.metric,
+        .metric = condition.metric_name,
         .suggestion = suggestion.empty() ? ErrorValue("") : ErrorValue(errors::DidYouMean{.name = suggestion})});
   }
-  const auto labels = split(metric->labels, ',');
-  for (const Condition::Matcher& matcher : condition.matchers) {
+  const auto labels = split(metric->label_names, ',');
+  for (const AlertCondition::LabelMatcher& matcher : condition.matchers) {
     if (std::ranges::find(labels, matcher.label) == labels.end() &&
-        !(matcher.label == "le" && condition.metric.ends_with("_bucket"))) {
+        !(matcher.label == "le" && condition.metric_name.ends_with("_bucket"))) {
       return fail(errors::MetricLabelUnknown{
-          .metric = condition.metric,
+          .metric = condition.metric_name,
           .label = matcher.label,
-          .labels = metric->labels.empty() ? ErrorValue(errors::MetricNoLabels{}) : ErrorValue(metric->labels)});
+          .labels = metric->label_names.empty() ? ErrorValue(errors::MetricNoLabels{}) : ErrorValue(metric->label_names)});
     }
   }
   return {};
@@ -176,26 +176,26 @@ std::unexpected<Error> syntax_error(const Scanner& scanner, const LocalizedMessa
   return fail(errors::AlertExpressionInvalid{.expression = scanner.input(), .cause = cause});
 }
 
-Result<Condition> parse_binary_expression(Scanner& scanner, Precedence precedence);
+Result<AlertCondition> parse_binary_expression(Scanner& scanner, Precedence precedence);
 
-Result<Condition> parse_operand(Scanner& scanner) {
+Result<AlertCondition> parse_operand(Scanner& scanner) {
   if (scanner.consume("(")) {
-    TRY(Condition inner, parse_binary_expression(scanner, kUnion));
+    TRY(AlertCondition inner, parse_binary_expression(scanner, kUnion));
     if (!scanner.consume(")")) return syntax_error(scanner, errors::AlertExpressionOpenParenthesis{});
     return inner;
   }
   if (const auto number = scanner.read_number()) {
     if (std::isnan(*number)) return syntax_error(scanner, errors::AlertExpressionNan{});
-    return Condition{.number = *number};
+    return AlertCondition{.constant = *number};
   }
-  Condition series{.metric = scanner.read_name()};
-  if (series.metric.empty()) return syntax_error(scanner, errors::AlertExpressionNoOperand{});
+  AlertCondition series{.metric_name = scanner.read_name()};
+  if (series.metric_name.empty()) return syntax_error(scanner, errors::AlertExpressionNoOperand{});
   if (scanner.consume("(")) return syntax_error(scanner, errors::AlertExpressionFunction{});
   if (scanner.consume("{")) {
     while (!scanner.consume("}")) {
-      Condition::Matcher matcher{.label = scanner.read_name()};
-      matcher.equal = !scanner.consume("!=");
-      if (matcher.label.empty() || (matcher.equal && !scanner.consume("=")))
+      AlertCondition::LabelMatcher matcher{.label = scanner.read_name()};
+      matcher.must_equal = !scanner.consume("!=");
+      if (matcher.label.empty() || (matcher.must_equal && !scanner.consume("=")))
         return syntax_error(scanner, errors::AlertExpressionLabelOperator{});
       auto value = scanner.read_quoted();
       if (!value) return syntax_error(scanner, errors::AlertExpressionLabelValue{});
@@ -209,25 +209,25 @@ Result<Condition> parse_operand(Scanner& scanner) {
 }
 
 // Parses operands that are joined by operators of at least this strength.
-Result<Condition> parse_binary_expression(Scanner& scanner, Precedence precedence) {
+Result<AlertCondition> parse_binary_expression(Scanner& scanner, Precedence precedence) {
   if (precedence == kOperand) return parse_operand(scanner);
   const auto next_precedence = static_cast<Precedence>(precedence + 1);
-  TRY(Condition left, parse_binary_expression(scanner, next_precedence));
+  TRY(AlertCondition left, parse_binary_expression(scanner, next_precedence));
   while (true) {
     const auto found = std::ranges::find_if(kOperators, [&](const Operator& candidate) {
       return candidate.precedence == precedence &&
              (precedence < kComparison ? scanner.consume_keyword(candidate.op) : scanner.consume(candidate.op));
     });
     if (found == kOperators.end()) return left;
-    TRY(Condition right, parse_binary_expression(scanner, next_precedence));
-    Condition combined{.op = std::string(found->op)};
+    TRY(AlertCondition right, parse_binary_expression(scanner, next_precedence));
+    AlertCondition combined{.op = std::string(found->op)};
     combined.operands.push_back(std::move(left));
     combined.operands.push_back(std::move(right));
     left = std::move(combined);
   }
 }
 
-bool has_label(const Series& series, const Condition::Matcher& matcher) {
+bool has_label(const MetricSample& series, const AlertCondition::LabelMatcher& matcher) {
   const auto found = series.labels.find(matcher.label);
   if (found == series.labels.end()) return false;
   // Prometheus 3 writes the bucket "1" as "1.0".
@@ -236,23 +236,23 @@ bool has_label(const Series& series, const Condition::Matcher& matcher) {
   return found->second == matcher.value;
 }
 
-std::vector<Series> select_series(const Condition& condition, const std::vector<Series>& samples) {
-  std::vector<Series> selected;
-  for (const Series& series : samples) {
-    const auto matches = [&](const Condition::Matcher& matcher) { return has_label(series, matcher) == matcher.equal; };
-    if (series.name == condition.metric && std::ranges::all_of(condition.matchers, matches)) selected.push_back(series);
+std::vector<MetricSample> select_series(const AlertCondition& condition, const std::vector<MetricSample>& samples) {
+  std::vector<MetricSample> selected;
+  for (const MetricSample& series : samples) {
+    const auto matches = [&](const AlertCondition::LabelMatcher& matcher) { return has_label(series, matcher) == matcher.must_equal; };
+    if (series.name == condition.metric_name && std::ranges::all_of(condition.matchers, matches)) selected.push_back(series);
   }
   return selected;
 }
 
-bool labels_match(const Series& left, const Series& right) {
+bool labels_match(const MetricSample& left, const MetricSample& right) {
   return left.labels == right.labels || left.labels.empty() || right.labels.empty();
 }
 
 }  // namespace
 
-std::vector<Series> parse_exposition(std::string_view text) {
-  std::vector<Series> samples;
+std::vector<MetricSample> parse_exposition(std::string_view text) {
+  std::vector<MetricSample> samples;
   for (const std::string_view line : split(text, '\n')) {
     if (line.starts_with('#')) continue;
     if (auto series = parse_line(line)) samples.push_back(*std::move(series));
@@ -260,27 +260,27 @@ std::vector<Series> parse_exposition(std::string_view text) {
   return samples;
 }
 
-std::vector<Series> Condition::evaluate(const std::vector<Series>& samples) const {
-  if (!metric.empty()) return select_series(*this, samples);
-  if (op.empty()) return {Series{.value = number}};
+std::vector<MetricSample> AlertCondition::evaluate(const std::vector<MetricSample>& samples) const {
+  if (!metric_name.empty()) return select_series(*this, samples);
+  if (op.empty()) return {MetricSample{.value = constant}};
   const Operator& operation = find_operator(*this);
-  std::vector<Series> left = operands.front().evaluate(samples);
-  const std::vector<Series> right = operands.back().evaluate(samples);
+  std::vector<MetricSample> left = operands.front().evaluate(samples);
+  const std::vector<MetricSample> right = operands.back().evaluate(samples);
   if (operation.precedence == kUnion) {
-    for (const Series& series : right)
-      if (std::ranges::find(left, series.labels, &Series::labels) == left.end()) left.push_back(series);
+    for (const MetricSample& series : right)
+      if (std::ranges::find(left, series.labels, &MetricSample::labels) == left.end()) left.push_back(series);
     return left;
   }
   if (operation.precedence == kFilter) {
-    std::erase_if(left, [&](const Series& series) {
-      const bool found = std::ranges::any_of(right, [&](const Series& other) { return labels_match(series, other); });
+    std::erase_if(left, [&](const MetricSample& series) {
+      const bool found = std::ranges::any_of(right, [&](const MetricSample& other) { return labels_match(series, other); });
       return found != (op == "and");
     });
     return left;
   }
-  std::vector<Series> results;
-  for (const Series& first : left) {
-    for (const Series& second : right) {
+  std::vector<MetricSample> results;
+  for (const MetricSample& first : left) {
+    for (const MetricSample& second : right) {
       if (!labels_match(first, second)) continue;
       double value = operation.apply(first.value, second.value);
       if (operation.precedence == kComparison) {
@@ -293,10 +293,10 @@ std::vector<Series> Condition::evaluate(const std::vector<Series>& samples) cons
   return results;
 }
 
-Result<Condition> parse_condition(std::string_view text) {
+Result<AlertCondition> parse_alert_condition(std::string_view text) {
   if (text.size() > kMaxConditionBytes) return fail(errors::AlertExpressionTooLong{.limit = kMaxConditionBytes});
   Scanner scanner(text);
-  TRY(Condition condition, parse_binary_expression(scanner, kUnion));
+  TRY(AlertCondition condition, parse_binary_expression(scanner, kUnion));
   if (!scanner.at_end()) return syntax_error(scanner, errors::AlertExpressionOperator{});
   if (!is_comparison(condition)) return syntax_error(scanner, errors::AlertExpressionNoComparison{});
   return condition;

@@ -21,29 +21,29 @@ namespace cc::monitoring {
 using LabelMap = std::map<std::string, std::string>;
 
 // One series of a metrics page.
-struct Series {
+struct MetricSample {
   std::string name;
   LabelMap labels;
   double value = 0;
 };
-std::vector<Series> parse_exposition(std::string_view text);
+std::vector<MetricSample> parse_exposition(std::string_view text);
 
-struct Condition {
-  struct Matcher {
+struct AlertCondition {
+  struct LabelMatcher {
     std::string label, value;
-    bool equal = true;
+    bool must_equal = true;
   };
   // One of: an operator with two operands, a metric with its matchers, a number.
   std::string op;
-  std::vector<Condition> operands;
-  std::string metric;
-  std::vector<Matcher> matchers;
-  double number = 0;
+  std::vector<AlertCondition> operands;
+  std::string metric_name;
+  std::vector<LabelMatcher> matchers;
+  double constant = 0;
 
   // The series for which the condition is true, each with the value of its first comparison.
-  std::vector<Series> evaluate(const std::vector<Series>& samples) const;
+  std::vector<MetricSample> evaluate(const std::vector<MetricSample>& samples) const;
 };
 // Returns invalid_argument if the syntax is wrong, or if no node exports a metric with these labels.
-Result<Condition> parse_condition(std::string_view text);
+Result<AlertCondition> parse_alert_condition(std::string_view text);
 
 }  // namespace cc::monitoring

@@ -58,49 +58,49 @@ constexpr std::string_view alert_status(bool firing) {
 
 }  // namespace
 
-bool Notification::is_firing() const {
+bool AlertNotification::is_firing() const {
   return std::ranges::any_of(alerts, &Alert::firing);
 }
 
-std::string to_json(const Notification& notification, const std::string& generator_url) {
+std::string to_json(const AlertNotification& notification, const std::string& generator_url) {
   boost::json::array alerts;
   for (const Alert& alert : notification.alerts) {
     alerts.push_back({{"status", alert_status(alert.firing)},
                       {"labels", to_object(alert.labels)},
                       {"annotations", to_object(alert.annotations)},
-                      {"startsAt", format_time(alert.starts_at)},
-                      {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_time(alert.ends_at)},  // as Go has "none"
+                      {"startsAt", format_timestamp(alert.starts_at)},
+                      {"endsAt", alert.firing ? "0001-01-01T00:00:00Z" : format_timestamp(alert.ends_at)},  // as Go has "none"
                       {"generatorURL", generator_url},
                       {"fingerprint", sha256_hex(boost::json::serialize(to_object(alert.labels))).substr(0, 16)}});
   }
   return boost::json::serialize(
       boost::json::object{{"version", "4"},
-                          {"groupKey", fmt::format("{{}}:{{alertname=\"{}\"}}", notification.rule)},
+                          {"groupKey", fmt::format("{{}}:{{alertname=\"{}\"}}", notification.rule_name)},
                           {"truncatedAlerts", 0},
                           {"status", alert_status(notification.is_firing())},
                           {"receiver", "config-center"},
-                          {"groupLabels", {{"alertname", notification.rule}}},
+                          {"groupLabels", {{"alertname", notification.rule_name}}},
                           {"commonLabels", to_object(common_labels(notification.alerts, &Alert::labels))},
                           {"commonAnnotations", to_object(common_labels(notification.alerts, &Alert::annotations))},
                           {"externalURL", generator_url},
                           {"alerts", std::move(alerts)}});
 }
 
-std::vector<Notification> AlertEvaluator::evaluate(const std::vector<Series>& samples, SteadyTime now, Timestamp wall_time) {
-  std::vector<Notification> notifications;
+std::vector<AlertNotification> AlertEvaluator::evaluate(const std::vector<MetricSample>& samples, SteadyTime now, Timestamp wall_time) {
+  std::vector<AlertNotification> notifications;
   for (const AlertRule& rule : rules_.rules) {
-    Notification notification = evaluate(rule, rule_states_[rule.name], samples, now, wall_time);
+    AlertNotification notification = evaluate(rule, rule_states_[rule.name], samples, now, wall_time);
     if (!notification.alerts.empty()) notifications.push_back(std::move(notification));
   }
   return notifications;
 }
 
-Notification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<Series>& samples, SteadyTime now,
+AlertNotification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples, SteadyTime now,
                               Timestamp wall_time) {
-  Notification notification{.rule = rule.name};
+  AlertNotification notification{.rule_name = rule.name};
   bool changed = false;
   std::set<LabelMap> active;
-  for (const Series& series : rule.condition.evaluate(samples)) {
+  for (const MetricSample& series : rule.condition.evaluate(samples)) {
     active.insert(series.labels);
     AlertState& state = rule_state.alerts.try_emplace(series.labels, AlertState{.alert = {.starts_at = wall_time}, .active_since = now}).first->second;
     Alert& alert = state.alert;
@@ -109,7 +109,7 @@ Notification AlertEvaluator::evaluate(const AlertRule& rule, RuleState& rule_sta
       alert.labels.insert(label_set.begin(), label_set.end());
     for (const auto& [name, text] : rule.annotations)
       alert.annotations[name] = expand_template(text, alert.labels, series.value);
-    if (!state.firing && now - state.active_since >= rule.duration) {
+    if (!state.firing && now - state.active_since >= rule.pending_duration) {
       state.firing = changed = true;
       alert.starts_at = wall_time;
     }

@@ -21,14 +21,14 @@ struct Alert {
 };
 
 // All alerts of one rule. They are sent together, for any number of series.
-struct Notification {
-  std::string rule;
+struct AlertNotification {
+  std::string rule_name;
   std::vector<Alert> alerts;
   bool is_firing() const;  // whether at least one alert fires
 };
 // The JSON format of Alertmanager's webhooks (version 4), so that the same receivers can be used. `generator_url`: the node's
 // address.
-std::string to_json(const Notification& notification, const std::string& generator_url);
+std::string to_json(const AlertNotification& notification, const std::string& generator_url);
 
 class AlertEvaluator {
  public:
@@ -37,7 +37,7 @@ class AlertEvaluator {
 
   // Returns the notifications to send now: for rules with new or resolved alerts, and for rules whose last notification
   // is older than the repeat interval.
-  std::vector<Notification> evaluate(const std::vector<Series>& samples, SteadyTime now, Timestamp wall_time);
+  std::vector<AlertNotification> evaluate(const std::vector<MetricSample>& samples, SteadyTime now, Timestamp wall_time);
   const AlertRules& rules() const { return rules_; }
 
  private:
@@ -50,7 +50,7 @@ class AlertEvaluator {
     std::map<LabelMap, AlertState> alerts;  // by the labels of the series
     SteadyTime last_sent_at{};
   };
-  Notification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<Series>& samples, SteadyTime now, Timestamp wall_time);
+  AlertNotification evaluate(const AlertRule& rule, RuleState& rule_state, const std::vector<MetricSample>& samples, SteadyTime now, Timestamp wall_time);
 
   AlertRules rules_;
   LabelMap node_labels_;

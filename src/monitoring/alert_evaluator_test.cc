@@ -13,14 +13,14 @@ using testing::SizeIs;
 
 class AlertsTest : public testing::Test {
  protected:
-  std::vector<Notification> look(double without_leader, std::chrono::seconds later = 1s) {
+  std::vector<AlertNotification> look(double without_leader, std::chrono::seconds later = 1s) {
     clock_.advance(later);
     return alerts_.evaluate({{.name = "config_center_raft_has_leader", .value = without_leader}}, clock_.now(),
                             clock_.wall_time());
   }
-  std::vector<Notification> look_at_peers(std::vector<std::pair<std::string, double>> reachable) {
+  std::vector<AlertNotification> look_at_peers(std::vector<std::pair<std::string, double>> reachable) {
     clock_.advance(1s);
-    std::vector<Series> page;
+    std::vector<MetricSample> page;
     for (const auto& [peer, value] : reachable)
       page.push_back({.name = "config_center_raft_peer_reachable", .labels = {{"peer", peer}}, .value = value});
     return alerts_.evaluate(page, clock_.now(), clock_.wall_time());

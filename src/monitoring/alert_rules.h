@@ -27,18 +27,18 @@ namespace cc::monitoring {
 
 struct AlertRule {
   std::string name;
-  Condition condition;
-  std::chrono::milliseconds duration{0};
+  AlertCondition condition;
+  std::chrono::milliseconds pending_duration{0};
   LabelMap labels, annotations;
 };
 
 struct AlertRules {
-  std::chrono::milliseconds interval{15'000}, repeat_interval{std::chrono::hours(4)};
-  std::vector<std::string> webhooks;
+  std::chrono::milliseconds evaluation_interval{15'000}, repeat_interval{std::chrono::hours(4)};
+  std::vector<std::string> webhook_urls;
   std::string webhooks_file;  // "": none; the caller reads the file
   std::vector<AlertRule> rules;
 };
-// Returns invalid_argument with the place of each error, and with its line if the text is that of a `file`.
-Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file = {});
+// Returns invalid_argument with the place of each error, and with its line if the text is that of a `file_name`.
+Result<AlertRules> parse_alert_rules(std::string_view yaml, std::string_view file_name = {});
 
 }  // namespace cc::monitoring

@@ -12,11 +12,11 @@ using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::SizeIs;
 
-bool holds(std::string_view condition, const Series& series) {
-  return !parse_condition(condition).value().evaluate({series}).empty();
+bool holds(std::string_view condition, const MetricSample& series) {
+  return !parse_alert_condition(condition).value().evaluate({series}).empty();
 }
 std::string complaint(std::string_view condition) {
-  const auto parsed = parse_condition(condition);
+  const auto parsed = parse_alert_condition(condition);
   return parsed ? "none" : parsed.error().message;
 }
 std::string complaint_about_file(std::string_view yaml) {
@@ -25,7 +25,7 @@ std::string complaint_about_file(std::string_view yaml) {
 }
 
 TEST(Condition, ComparesAMetricWithANumber) {
-  const Series watchers{.name = "config_center_watchers", .value = 5};
+  const MetricSample watchers{.name = "config_center_watchers", .value = 5};
   EXPECT_TRUE(holds("config_center_watchers == 5", watchers));
   EXPECT_TRUE(holds("config_center_watchers>4.5", watchers));
   EXPECT_TRUE(holds(" config_center_watchers >= 5 ", watchers));
@@ -36,7 +36,7 @@ TEST(Condition, ComparesAMetricWithANumber) {
 }
 
 TEST(Condition, SelectsSeriesByLabels) {
-  const Series failed{.name = "config_center_logins_total", .labels = {{"outcome", "unauthenticated"}}, .value = 100};
+  const MetricSample failed{.name = "config_center_logins_total", .labels = {{"outcome", "unauthenticated"}}, .value = 100};
   EXPECT_TRUE(holds("config_center_logins_total > 50", failed));
   EXPECT_TRUE(holds(R"(config_center_logins_total{outcome="unauthenticated"} > 50)", failed));
   EXPECT_TRUE(holds(R"(config_center_logins_total{outcome != "done"} > 50)", failed));
@@ -54,7 +54,7 @@ config_center_raft_peer_reachable{peer="3"} 0
   using Values = std::vector<double>;
   const auto values = [&](std::string_view condition) {
     Values all;
-    for (const Series& series : parse_condition(condition).value().evaluate(page))
+    for (const MetricSample& series : parse_alert_condition(condition).value().evaluate(page))
       all.push_back(series.value);
     return all;
   };
@@ -71,7 +71,7 @@ config_center_raft_peer_reachable{peer="3"} 0
 }
 
 TEST(Condition, AcceptsBothSpellingsOfABucket) {
-  const Series bucket{.name = "config_center_commit_duration_seconds_bucket", .labels = {{"le", "1"}}, .value = 5};
+  const MetricSample bucket{.name = "config_center_commit_duration_seconds_bucket", .labels = {{"le", "1"}}, .value = 5};
   EXPECT_TRUE(holds(R"(config_center_commit_duration_seconds_bucket{le="1.0"} > 1)", bucket));
   EXPECT_FALSE(holds(R"(config_center_commit_duration_seconds_bucket{le="10"} > 1)", bucket));
 }
@@ -111,10 +111,10 @@ rules:
     annotations: {summary: "no leader"}
 )")
                              .value();
-  EXPECT_EQ(all.interval, 1s);
+  EXPECT_EQ(all.evaluation_interval, 1s);
   EXPECT_EQ(all.repeat_interval, 4h);
   ASSERT_THAT(all.rules, SizeIs(1));
-  EXPECT_EQ(all.rules.front().duration, 30s);
+  EXPECT_EQ(all.rules.front().pending_duration, 30s);
   EXPECT_EQ(all.rules.front().labels.at("severity"), "critical");
 }
 

@@ -46,10 +46,10 @@ std::string expand_matchers(std::string query) {
 
 json::array build_targets(const Panel& panel) {
   json::array targets;
-  for (const Query& query : panel.queries) {
+  for (const PanelQuery& query : panel.queries) {
     json::object target{{"refId", std::string(1, static_cast<char>('A' + targets.size()))},
                         {"datasource", data_source()},
-                        {"expr", expand_matchers(query.text)},
+                        {"expr", expand_matchers(query.expression)},
                         {"editorMode", "code"}};
     target["legendFormat"] = query.legend.empty() ? "__auto" : query.legend;
     switch (panel.type) {
@@ -111,7 +111,7 @@ json::object build_field_config(const Panel& panel) {
       break;
     case PanelType::gauge:
       defaults["min"] = 0;
-      if (panel.max) defaults["max"] = *panel.max;
+      if (panel.max_value) defaults["max"] = *panel.max_value;
       defaults["color"] = {{"mode", "thresholds"}};
       defaults["mappings"] = no_data_mappings();
       break;

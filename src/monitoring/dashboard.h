@@ -32,24 +32,24 @@
 #include "base/result.h"
 
 namespace cc {
-class YamlFields;
+class YamlFieldReader;
 }
 
 namespace cc::monitoring {
 
 enum class PanelType { graph, gauge, table, heatmap };
 
-struct Query {
-  std::string text, legend;
+struct PanelQuery {
+  std::string expression, legend;
 };
 
 struct Panel {
   std::string title, description;
   PanelType type = PanelType::graph;
-  std::vector<Query> queries;
+  std::vector<PanelQuery> queries;
   std::string unit = "short";
   std::optional<std::chrono::milliseconds> refresh_interval;
-  std::optional<double> max, warning_threshold, critical_threshold;
+  std::optional<double> max_value, warning_threshold, critical_threshold;
   int width = 0;  // 0: default for the type
 };
 
@@ -61,9 +61,9 @@ struct Dashboard {
 };
 
 // Returns invalid_argument with the line of each key that is unknown, missing or not applicable.
-Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file);
+Result<Dashboard> parse_dashboard(std::string_view yaml, std::string_view file_name);
 // The same for a mapping in another file. What it does not set keeps its value.
-void read_dashboard(YamlFields& fields, Dashboard& dashboard);
+void read_dashboard(YamlFieldReader& fields, Dashboard& dashboard);
 Result<std::chrono::milliseconds> parse_refresh_interval(std::string_view text);  // a duration above 0
 
 // The dashboard as Grafana's JSON. `uid` (at most 40 characters) must never change, because links contain it.

@@ -28,7 +28,7 @@ prometheus::MetricType to_prometheus_type(MetricType type) {
 
 }  // namespace
 
-struct Exposition::Impl {
+struct ExpositionBuilder::Impl {
   std::map<std::string, prometheus::MetricFamily, std::less<>> families;
 
   prometheus::ClientMetric& add_metric(std::string_view name, const Labels& labels) {
@@ -36,7 +36,7 @@ struct Exposition::Impl {
     std::string names;
     for (const auto& label : labels)
       names += (names.empty() ? "" : ",") + label.first;
-    CHECK(info != nullptr && info->labels == names, name, names);
+    CHECK(info != nullptr && info->label_names == names, name, names);
     auto& family = families[std::string(name)];
     family.name = name;
     family.help = info->help;
@@ -48,29 +48,29 @@ struct Exposition::Impl {
   }
 };
 
-Exposition::Exposition() : impl_(std::make_unique<Impl>()) {}
-Exposition::~Exposition() = default;
+ExpositionBuilder::ExpositionBuilder() : impl_(std::make_unique<Impl>()) {}
+ExpositionBuilder::~ExpositionBuilder() = default;
 
-void Exposition::add(std::string_view name, double value, const Labels& labels) {
+void ExpositionBuilder::add(std::string_view name, double value, const Labels& labels) {
   auto& metric = impl_->add_metric(name, labels);
   metric.counter.value = value;
   metric.gauge.value = value;
 }
 
-void Exposition::add(std::string_view name, const Histogram::Snapshot& sample, const Labels& labels) {
+void ExpositionBuilder::add(std::string_view name, const Histogram::Snapshot& snapshot, const Labels& labels) {
   auto& histogram = impl_->add_metric(name, labels).histogram;
   std::uint64_t cumulative = 0;
-  for (std::size_t i = 0; i < sample.buckets.size(); ++i) {
-    cumulative += sample.buckets[i];
+  for (std::size_t i = 0; i < snapshot.bucket_counts.size(); ++i) {
+    cumulative += snapshot.bucket_counts[i];
     const double bound =
-        i < Histogram::kBounds.size() ? Histogram::kBounds[i] : std::numeric_limits<double>::infinity();
+        i < Histogram::kBucketBoundsSeconds.size() ? Histogram::kBucketBoundsSeconds[i] : std::numeric_limits<double>::infinity();
     histogram.bucket.push_back({cumulative, bound});
   }
   histogram.sample_count = cumulative;
-  histogram.sample_sum = sample.sum;
+  histogram.sample_sum = snapshot.sum_seconds;
 }
 
-std::string Exposition::render() const {
+std::string ExpositionBuilder::render() const {
   std::vector<prometheus::MetricFamily> families;
   for (const auto& [name, family] : impl_->families)
     families.push_back(family);

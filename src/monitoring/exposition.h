@@ -13,16 +13,16 @@ namespace cc::monitoring {
 
 using Labels = std::vector<std::pair<std::string, std::string>>;
 
-class Exposition {
+class ExpositionBuilder {
  public:
-  Exposition();
-  ~Exposition();
-  Exposition(const Exposition&) = delete;
-  Exposition& operator=(const Exposition&) = delete;
+  ExpositionBuilder();
+  ~ExpositionBuilder();
+  ExpositionBuilder(const ExpositionBuilder&) = delete;
+  ExpositionBuilder& operator=(const ExpositionBuilder&) = delete;
 
   // `name` must be in the catalog with exactly these labels. Otherwise the program aborts.
   void add(std::string_view name, double value, const Labels& labels = {});
-  void add(std::string_view name, const Histogram::Snapshot& sample, const Labels& labels = {});
+  void add(std::string_view name, const Histogram::Snapshot& snapshot, const Labels& labels = {});
   std::string render() const;
 
  private:

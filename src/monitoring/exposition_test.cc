@@ -39,15 +39,15 @@ TEST(Catalog, HasTheUnitOfEachName) {
 TEST(Catalog, DescribesTheSourceOfEachLabel) {
   std::set<std::string_view> used{"le"}, documented;
   for (const MetricInfo& metric : metric_catalog()) {
-    if (metric.labels.empty()) continue;
-    for (const std::string_view label : split(metric.labels, ','))
+    if (metric.label_names.empty()) continue;
+    for (const std::string_view label : split(metric.label_names, ','))
       used.insert(label);
   }
   for (const LabelInfo& label : label_catalog())
     EXPECT_TRUE(documented.insert(label.name).second) << label.name;
   EXPECT_EQ(used, documented);
   const auto le = std::ranges::find(label_catalog(), "le", &LabelInfo::name);
-  EXPECT_EQ(le->max_cardinality, Histogram::kBounds.size() + 1);
+  EXPECT_EQ(le->max_cardinality, Histogram::kBucketBoundsSeconds.size() + 1);
 }
 
 TEST(Catalog, MatchesTheDocumentation) {
@@ -60,7 +60,7 @@ TEST(Exposition, PrintsCountersGaugesAndCumulativeBuckets) {
   Histogram histogram;
   histogram.observe(60us);
   histogram.observe(10s);
-  Exposition page;
+  ExpositionBuilder page;
   page.add("config_center_revision", 7);
   page.add("config_center_publishes_total", 3, {{"environment", "prod"}});
   page.add("config_center_commit_duration_seconds", histogram.snapshot());
@@ -72,7 +72,7 @@ TEST(Exposition, PrintsCountersGaugesAndCumulativeBuckets) {
 }
 
 TEST(Exposition, RejectsAMetricThatIsNotInTheCatalog) {
-  Exposition page;
+  ExpositionBuilder page;
   EXPECT_DEATH(page.add("config_center_typo", 1), "");
   EXPECT_DEATH(page.add("config_center_revision", 1, {{"pod", "x"}}), "");
 }
@@ -82,23 +82,23 @@ TEST(RequestCounts, AddUpAllThreads) {
   first.record("/v1/login", "POST", 200, 1ms);
   second.record("/v1/login", "POST", 200, 2ms);
   second.record("", "GET", 404, 2ms);
-  std::map<RequestStats::Key, std::uint64_t> counts;
+  std::map<RequestStats::RouteMethodStatus, std::uint64_t> counts;
   std::map<std::string, Histogram::Snapshot> latencies;
   first.merge_into(counts, latencies);
   second.merge_into(counts, latencies);
   EXPECT_EQ(counts.at({"/v1/login", "POST", 200}), 2u);
   EXPECT_EQ(counts.at({"none", "GET", 404}), 1u);
-  EXPECT_NEAR(latencies.at("/v1/login").sum, 0.003, 1e-9);
+  EXPECT_NEAR(latencies.at("/v1/login").sum_seconds, 0.003, 1e-9);
 }
 
 TEST(RequestCounts, CountWaitingRequestsWithoutTheirDuration) {
   RequestStats requests;
   requests.record("/v1/watch", "POST", 200, std::nullopt);
-  std::map<RequestStats::Key, std::uint64_t> counts;
+  std::map<RequestStats::RouteMethodStatus, std::uint64_t> counts;
   std::map<std::string, Histogram::Snapshot> latencies;
   requests.merge_into(counts, latencies);
   EXPECT_EQ(counts.at({"/v1/watch", "POST", 200}), 1u);
-  EXPECT_EQ(latencies.at("/v1/watch").buckets, Histogram::Snapshot().buckets);
+  EXPECT_EQ(latencies.at("/v1/watch").bucket_counts, Histogram::Snapshot().bucket_counts);
 }
 
 }  // namespace

@@ -11,33 +11,33 @@ namespace cc::monitoring {
 class Histogram {
  public:
   // Upper bounds in seconds; the last bucket is +Inf.
-  static constexpr std::array<double, 15> kBounds = {0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01,
+  static constexpr std::array<double, 15> kBucketBoundsSeconds = {0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01,
                                                      0.025,   0.05,   0.1,     0.25,   0.5,   1,      5};
 
   void observe(std::chrono::nanoseconds duration) noexcept {
     const double seconds = std::chrono::duration<double>(duration).count();
     std::size_t i = 0;
-    while (i < kBounds.size() && seconds > kBounds[i])
+    while (i < kBucketBoundsSeconds.size() && seconds > kBucketBoundsSeconds[i])
       ++i;
-    increment(buckets_[i], 1);
+    increment(bucket_counts_[i], 1);
     increment(sum_nanoseconds_, static_cast<std::uint64_t>(duration.count()));
   }
 
   struct Snapshot {
-    std::array<std::uint64_t, kBounds.size() + 1> buckets{};  // not cumulative
-    double sum = 0;                                           // seconds
+    std::array<std::uint64_t, kBucketBoundsSeconds.size() + 1> bucket_counts{};  // not cumulative
+    double sum_seconds = 0;                                           // seconds
     Snapshot& operator+=(const Snapshot& other) {
-      for (std::size_t i = 0; i < buckets.size(); ++i)
-        buckets[i] += other.buckets[i];
-      sum += other.sum;
+      for (std::size_t i = 0; i < bucket_counts.size(); ++i)
+        bucket_counts[i] += other.bucket_counts[i];
+      sum_seconds += other.sum_seconds;
       return *this;
     }
   };
   Snapshot snapshot() const noexcept {
     Snapshot out;
-    for (std::size_t i = 0; i < buckets_.size(); ++i)
-      out.buckets[i] = buckets_[i].load(std::memory_order_relaxed);
-    out.sum = static_cast<double>(sum_nanoseconds_.load(std::memory_order_relaxed)) / 1e9;
+    for (std::size_t i = 0; i < bucket_counts_.size(); ++i)
+      out.bucket_counts[i] = bucket_counts_[i].load(std::memory_order_relaxed);
+    out.sum_seconds = static_cast<double>(sum_nanoseconds_.load(std::memory_order_relaxed)) / 1e9;
     return out;
   }
 
@@ -46,7 +46,7 @@ class Histogram {
   static void increment(std::atomic<std::uint64_t>& counter, std::uint64_t amount) noexcept {
     counter.store(counter.load(std::memory_order_relaxed) + amount, std::memory_order_relaxed);
   }
-  std::array<std::atomic<std::uint64_t>, kBounds.size() + 1> buckets_{};
+  std::array<std::atomic<std::uint64_t>, kBucketBoundsSeconds.size() + 1> bucket_counts_{};
   std::atomic<std::uint64_t> sum_nanoseconds_{0};
 };
 

@@ -38,11 +38,11 @@ constexpr auto kCatalog = std::to_array<MetricInfo>({
     {"config_center_index_lag", gauge, "entries", "", always,
      "Releases, audit records and revisions that the search index lacks"},
     {"config_center_revision", gauge, "revision", "", always, "Newest revision that this node serves"},
-    {"config_center_reads_total", counter, "reads", "environment", environments,
+    {"config_center_reads_total", counter, "reads", "environment", has_environments,
      "Reads of existing configs, excluding responses to watchers"},
-    {"config_center_publishes_total", counter, "releases", "environment", environments,
+    {"config_center_publishes_total", counter, "releases", "environment", has_environments,
      "Releases published, rollbacks and imports included"},
-    {"config_center_deletes_total", counter, "configs", "environment", environments, "Configs deleted"},
+    {"config_center_deletes_total", counter, "configs", "environment", has_environments, "Configs deleted"},
     {"config_center_logins_total", counter, "logins", "outcome", always,
      "Logins with a password, by how they ended: done, unauthenticated for a wrong name or password, exhausted while "
      "locked out, or another error code"},
@@ -225,7 +225,7 @@ std::string_view to_string(ExportCondition export_condition) noexcept {
       return "always";
     case after_first_event:
       return "after the first request";
-    case environments:
+    case has_environments:
       return "once there is an environment";
     case leader:
       return "on the leader";

@@ -16,7 +16,7 @@ std::string_view to_string(MetricType type) noexcept;
 enum class ExportCondition {
   always,
   after_first_event,       // for each label value after its first event
-  environments,  // if there is an environment
+  has_environments,  // if there is an environment
   leader,
   multi_node_leader,
   archive,      // if a database is configured
@@ -33,7 +33,7 @@ struct MetricInfo {
   std::string_view name;  // Prometheus conventions: base unit and _total in the name
   MetricType type;
   std::string_view unit;    // of the value; "bool": 1 or 0
-  std::string_view labels;  // comma-separated label names, or ""
+  std::string_view label_names;  // comma-separated label names, or ""
   ExportCondition export_condition;
   std::string_view help;
 };
@@ -44,7 +44,7 @@ const MetricInfo* find_metric(std::string_view name);
 // The values of a label come from a set that requests cannot extend.
 struct LabelInfo {
   std::string_view name;
-  std::string_view values;  // description of the values
+  std::string_view values_description;  // description of the values
   std::size_t max_cardinality;          // maximum number of values on one node; 0: as many as administrators create
 };
 std::span<const LabelInfo> label_catalog();

@@ -23,14 +23,14 @@ std::string render_metrics_reference() {
       "| --- | --- | --- | --- | --- | --- |\n";
   for (const MetricInfo& metric : metric_catalog()) {
     text += fmt::format("| `{}` | {} | {} | {} | {} | {} |\n", metric.name, to_string(metric.type), metric.unit,
-                        format_code_list(metric.labels), to_string(metric.export_condition), metric.help);
+                        format_code_list(metric.label_names), to_string(metric.export_condition), metric.help);
   }
   text +=
       "\n## Labels\n\n"
       "| label | values | at most, on one node |\n"
       "| --- | --- | --- |\n";
   for (const LabelInfo& label : label_catalog()) {
-    text += fmt::format("| `{}` | {} | {} |\n", label.name, label.values,
+    text += fmt::format("| `{}` | {} | {} |\n", label.name, label.values_description,
                         label.max_cardinality == 0 ? "as many as there are" : std::to_string(label.max_cardinality));
   }
   return text;

@@ -21,11 +21,11 @@ class RequestStats {
   void record(std::string_view route, std::string_view method, unsigned status,
            std::optional<std::chrono::nanoseconds> duration);
 
-  using Key = std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
-  void merge_into(std::map<Key, std::uint64_t>& counts, std::map<std::string, Histogram::Snapshot>& latencies) const;
+  using RouteMethodStatus = std::tuple<std::string, std::string, unsigned>;  // route ("none" when no route matched), method, status
+  void merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts, std::map<std::string, Histogram::Snapshot>& latency_by_route) const;
 
  private:
-  struct Less {
+  struct KeyLess {
     using is_transparent = void;
     template <class A, class B>
     bool operator()(const A& a, const B& b) const {
@@ -34,8 +34,8 @@ class RequestStats {
     }
   };
   mutable std::mutex mutex_;  // protects insertions while another thread reads; the owner thread reads without it
-  std::map<Key, std::atomic<std::uint64_t>, Less> counts_;
-  std::map<std::string, Histogram, std::less<>> latencies_;
+  std::map<RouteMethodStatus, std::atomic<std::uint64_t>, KeyLess> counts_;
+  std::map<std::string, Histogram, std::less<>> latency_by_route_;
 };
 
 }  // namespace cc::monitoring

@@ -78,9 +78,9 @@ std::string render_section(std::string_view file, std::string_view markdown) {
 
 }  // namespace
 
-std::string runbook_path(std::string_view alert) {
+std::string runbook_path(std::string_view alert_name) {
   for (const std::string_view prefix : {"", "ConfigCenter"}) {
-    const std::string file = fmt::format("{}{}.md", prefix, alert);
+    const std::string file = fmt::format("{}{}.md", prefix, alert_name);
     if (is_runbook(file)) return fmt::format("{}#{}", kRunbooksPath, runbook_anchor(file));
   }
   return "";

@@ -11,7 +11,7 @@ inline constexpr std::string_view kRunbooksPath = "/docs/runbooks.html";
 
 // The path and anchor of an alert's runbook: "/docs/runbooks.html#hostdown". The prefix "ConfigCenter" of the name is
 // optional. Empty if there is no such runbook.
-std::string runbook_path(std::string_view alert);
+std::string runbook_path(std::string_view alert_name);
 
 // All runbooks as one HTML page that needs no other file. It has the same anchors as the page of the nodes.
 std::string render_runbooks_page();

@@ -207,7 +207,7 @@ class Client {
                      void* client) {
     Call& call = *static_cast<Client*>(client)->calls_.at(id);
     std::string_view rest(reinterpret_cast<const char*>(data), size);
-    while (!rest.empty() && call.reader.consume(rest, 100u << 20u) == cc::grpc::MessageReader::Progress::complete) {
+    while (!rest.empty() && call.reader.consume(rest, 100u << 20u) == cc::grpc::MessageReader::ReadStatus::complete) {
       const std::string payload = call.reader.take_message();
       const std::string_view body = find_field(find_field(payload, 3), 2);
       boost::system::error_code error;

@@ -64,7 +64,7 @@ int main(int count, char** arguments) {
   const Path file = directory.path() / "state.db";
   auto state = value_or_exit(state::State::open(file));
 
-  state::Index index = 0;
+  state::LogIndex index = 0;
   log::Command first;
   first.set_time_ms(1);
   first.mutable_initialize_cluster()->set_cluster_id("bench");
@@ -100,14 +100,14 @@ int main(int count, char** arguments) {
              }));
   state.reset();
   fmt::print("open: {:.3f} s ({} MB)\n", measure_cpu_seconds([&] { state = value_or_exit(state::State::open(file)); }),
-             directory_size(directory.path()) >> 20);
+             directory_size_bytes(directory.path()) >> 20);
 
   std::unique_ptr<state::State::Snapshot> snapshot;
   const Path image = directory.path() / "snapshot";
   fmt::print("begin a snapshot: {:.4f} s\n", measure_cpu_seconds([&] { snapshot = value_or_exit(state->begin_snapshot()); }));
-  fmt::print("write it: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(snapshot->write(image)); }));
+  fmt::print("write it: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(snapshot->write_to(image)); }));
   fmt::print("restore it: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(state->restore(image)); }));
-  fmt::print("checksum: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(state->checksum()); }));
+  fmt::print("checksum: {:.3f} s\n", measure_cpu_seconds([&] { value_or_exit(state->compute_checksum()); }));
 
   const state::Queries queries(file);
   const auto query = [&](std::string_view label, const auto& run_query) {
@@ -119,9 +119,9 @@ int main(int count, char** arguments) {
   query("list 100 of an application of any environment",
         [&] { return queries.list_configs({.application = "app-7"}, {}, {}); });
   query("search content, no hit",
-        [&] { return queries.list_configs({.text = "nowhere", .search_in = state::ConfigFilter::SearchTarget::content}, {}, {}); });
+        [&] { return queries.list_configs({.search_text = "nowhere", .search_target = state::ConfigFilter::SearchTarget::content}, {}, {}); });
   query("history", [&] { return queries.list_releases({"prod", "app-0", "default", "config-0.yaml"}, {}); });
   query("audit, no hit", [&] { return queries.list_audit_records({.actor = "nobody"}, {}); });
-  query("counts", [&] { return queries.counts(); });
+  query("counts", [&] { return queries.count_rows(); });
   return 0;
 }

@@ -45,16 +45,16 @@ constexpr int kInputsPerNode = 256;
 class Harness {
  public:
   Harness() {
-    api::native::add_all_routes(router_, node_.context());
-    api::apollo::add_routes(router_, node_.context());
-    api::apollo::add_open_api_routes(router_, node_.context());
-    api::spring::add_routes(router_, node_.context());
+    api::native::add_all_routes(router_, node_.services());
+    api::apollo::add_routes(router_, node_.services());
+    api::apollo::add_open_api_routes(router_, node_.services());
+    api::spring::add_routes(router_, node_.services());
     node_.create_user("zhang", {{.role = Role::viewer, .scope = {.environment = "prod"}}});
     for (int version = 1; version <= 3; ++version)
       publish("prod/order-service/default/application.yaml", "pool:\n  size: " + std::to_string(version) + "\n");
     publish("prod/shop/default/a.txt", "text");
     const auto draft = node_.run(service::save_draft(
-        node_.context(), admin(),
+        node_.services(), admin(),
         {.address = ConfigAddress::parse("prod/order-service/default/application.yaml").value(), .content = "pool: {}\n"}));
     require(draft.has_value(), "a draft is saved");
   }
@@ -76,7 +76,7 @@ class Harness {
   // The log still works, and everything that has been committed can be applied again.
   void check_still_writable() {
     publish("prod/shop/default/a.txt", "text");
-    require(node_.context().log.status().error.empty(), "the log is in no trouble");
+    require(node_.services().log.status().error.empty(), "the log is in no trouble");
   }
 
  private:
@@ -85,7 +85,7 @@ class Harness {
   void publish(const std::string& address, std::string content) {
     const auto call = admin();
     const auto done = node_.run(service::publish(
-        node_.context(), call,
+        node_.services(), call,
         {.address = ConfigAddress::parse(address).value(), .content = std::move(content), .format = Format::yaml}));
     require(done.has_value(), done ? "" : "a config is published: " + done.error().message);
   }
@@ -110,8 +110,8 @@ class Harness {
   std::string round_trip(std::string_view message, unsigned& status) {
     http::ResourceUsage usage;
     http::Server::Options options;
-    options.guard_secrets = [&](const http::Request& request, http::Response& response) {
-      return api::guard_secrets(node_.context(), request, response);
+    options.secret_guard = [&](const http::Request& request, http::Response& response) {
+      return api::guard_secrets(node_.services(), request, response);
     };
     options.on_response = [&](std::string_view, http::Method, unsigned response_status,
                               std::optional<std::chrono::nanoseconds>) { status = response_status; };
@@ -120,8 +120,8 @@ class Harness {
     const int client = sockets[1];
     std::string response;
     {
-      http::ConnectionManager connections(node_.context().io, options, router_, usage, node_.clock());
-      http::Socket served(node_.context().io);
+      http::ConnectionManager connections(node_.services().io, options, router_, usage, node_.clock());
+      http::Socket served(node_.services().io);
       served.assign(asio::ip::tcp::v4(), sockets[0]);
       connections.add(std::move(served), "10.0.0.1");
       bool sent = false;
@@ -133,7 +133,7 @@ class Harness {
         char buffer[65536];
         for (ssize_t bytes_read = 0; (bytes_read = ::recv(client, buffer, sizeof buffer, MSG_DONTWAIT)) > 0;)
           response.append(buffer, static_cast<std::size_t>(bytes_read));
-        return connections.size() == 0 || node_.view().waiter_count() != 0;
+        return connections.connection_count() == 0 || node_.view().waiter_count() != 0;
       };
       pump();
       node_.run_until(pump);
@@ -144,13 +144,13 @@ class Harness {
         co_await manager.stop(SteadyTime{});
         co_return true;
       }(connections));
-      static_cast<void>(stopped->value());
+      static_cast<void>(stopped->wait_for_result());
       pump();
     }
     ::close(client);
-    require(usage.connections == 0, "connections are counted down");
+    require(usage.connection_count == 0, "connections are counted down");
     require(node_.view().waiter_count() == 0, "no request is waiting");
-    for (const service::QueueUsage& working : node_.context().worker_queues)
+    for (const service::WorkerQueueUsage& working : node_.services().worker_queue_usage)
       require(working.used_slots == 0, "no work is left");
     return response;
   }

@@ -21,8 +21,8 @@ namespace {
 using namespace cc;
 using fuzz::require;
 
-view::View& sample_view() {
-  static view::View view;
+view::ConfigView& sample_view() {
+  static view::ConfigView view;
   static const bool loaded = [] {
     std::vector<view::PackedReleasePtr> releases;
     for (const char* key : {"dev/shop/default/a", "dev/shop/default/b/c", "prod/shop/default/a"}) {
@@ -52,12 +52,12 @@ void fuzz_target(std::string_view target) {
   http::Request request;
   request.target = target;
   const auto blocking = api::consul::parse_blocking_query(request);
-  require(!blocking || (blocking->wait.count() >= 0 && blocking->wait <= std::chrono::minutes(5)), "a wait is bounded");
+  require(!blocking || (blocking->wait_time.count() >= 0 && blocking->wait_time <= std::chrono::minutes(5)), "a wait is bounded");
   static_cast<void>(api::consul::parse_consistency(request));
   static_cast<void>(api::consul::check_exclusive_flags(request, {"cas", "acquire", "release"}));
-  require(api::consul::extract_authorization(request).empty() || request.query("token"), "a token is one that was sent");
+  require(api::consul::extract_authorization(request).empty() || request.query_param("token"), "a token is one that was sent");
   const api::consul::ReadOptions show = api::consul::parse_read_options(request);
-  require_json(api::consul::render_keys_json(sample_view().list("dev/", "", 100), "dev/", show.separator));
+  require_json(api::consul::render_keys_json(sample_view().list_by_prefix("dev/", "", 100), "dev/", show.separator));
 }
 
 void fuzz_transaction(std::string_view body) {

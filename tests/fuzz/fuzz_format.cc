@@ -38,19 +38,19 @@ std::vector<std::int64_t> count_columns(std::string_view content) {
 }
 
 void check_flattening(cc::Format format, std::string_view content) {
-  const auto documents = cc::flatten(format, content);
+  const auto documents = cc::flatten_config(format, content);
   if (!documents) {
     require(documents.error().code == cc::Code::exhausted, "accepted content has keys, or too many");
     return;
   }
-  cc::FlatKeys keys;
+  cc::FlatKeyValues keys;
   cc::merge_keys(keys, *documents, std::vector<std::string>{"default"});
   boost::json::error_code failed;
   boost::json::parse(cc::to_flat_json(keys), failed);
   require(!failed, "flat keys are JSON");
   boost::json::parse(cc::to_nested_json(keys), failed, {}, {.max_depth = 1000});
   require(!failed, "nested keys are JSON: " + cc::to_nested_json(keys));
-  require(cc::check_format(cc::Format::properties, cc::format_properties(keys)).has_value(), "flat keys are properties");
+  require(cc::validate_syntax(cc::Format::properties, cc::format_properties(keys)).has_value(), "flat keys are properties");
   static_cast<void>(cc::resolve_placeholders(keys));
   static_cast<void>(cc::to_nested_yaml(keys));
 }
@@ -63,7 +63,7 @@ void check_positions(cc::Format format, std::string_view content) {
     require(key.segment_offset <= key.path.size(), "a key's own part is in its path");
     require(cc::find_invalid_utf8(key.path) == std::string_view::npos, "a key is valid UTF-8");
   });
-  const std::vector<cc::lint::Problem> problems = cc::lint::check(format, content);
+  const std::vector<cc::lint::Problem> problems = cc::lint::lint_content(format, content);
   for (const cc::lint::Problem& problem : problems)
     require(problem.line >= 1 && problem.line <= lines, "a problem stands on a line of the content");
   require(cc::lint::apply_fixes(format, content).fix_count == 0 || !problems.empty(), "nothing is corrected without a problem");
@@ -84,11 +84,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size == 0) return 0;
   const auto format = static_cast<cc::Format>(static_cast<std::uint8_t>(data[0] - '0') % 7);
   const std::string content(reinterpret_cast<const char*>(data) + 1, size - 1);
-  const cc::Result<> checked = cc::check_format(format, content);
+  const cc::Result<> checked = cc::validate_syntax(format, content);
   if (checked) {
-    require(cc::check_format(format, content).has_value(), "accepted content is accepted again");
+    require(cc::validate_syntax(format, content).has_value(), "accepted content is accepted again");
     if (!content.starts_with(kByteOrderMark)) {
-      require(cc::check_format(format, std::string(kByteOrderMark) + content).has_value(),
+      require(cc::validate_syntax(format, std::string(kByteOrderMark) + content).has_value(),
            "accepted content is accepted after a byte order mark");
     }
     check_flattening(format, content);
@@ -100,8 +100,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(cc::find_invalid_utf8(error.message) == std::string_view::npos, "a message is valid UTF-8");
   require(error.message.find('\n') == std::string::npos, "a message is one line: " + error.message);
   boost::json::error_code failed;
-  const boost::json::value details = boost::json::parse(error.details, failed);
-  require(!failed, "details are JSON: " + error.details);
+  const boost::json::value details = boost::json::parse(error.details_json, failed);
+  require(!failed, "details are JSON: " + error.details_json);
   const std::int64_t line = details.at("line").as_int64();
   const std::int64_t column = details.at("column").as_int64();
   const std::string reason(details.at("reason").as_string());

@@ -28,18 +28,18 @@ class EchoHandler final : public Http2Session::Handler {
   void on_request(Stream& stream, const RequestHead& head) override {
     require(!head.method.empty() && (!head.path.empty() || head.method == "CONNECT"), "a request has a method and a path");
     record_event("request", stream, head.path);
-    http2.respond(stream, {{":status", "200"}});
+    http2.send_headers(stream, {{":status", "200"}});
   }
   void on_data(Stream& stream, std::string_view data) override {
     record_event("data", stream, data);
     auto& reader = static_cast<Call&>(stream).reader;
-    if (reader.is_complete() || reader.consume(data, 10'000) != MessageReader::Progress::complete) return;
-    require(reader.received().size() == reader.declared_size(), "a whole message has the size that was announced");
-    http2.send(stream, frame_message(reader.take_message()));
+    if (reader.is_complete() || reader.consume(data, 10'000) != MessageReader::ReadStatus::complete) return;
+    require(reader.buffered_data().size() == reader.declared_size(), "a whole message has the size that was announced");
+    http2.send_data(stream, frame_message(reader.take_message()));
   }
-  void on_end(Stream& stream) override {
+  void on_end_stream(Stream& stream) override {
     record_event("end", stream, "");
-    http2.finish(stream, {{"grpc-status", "0"}, {"grpc-message", encode_status_message(events)}});
+    http2.finish_stream(stream, {{"grpc-status", "0"}, {"grpc-message", encode_status_message(events)}});
   }
   void on_reset(Stream& stream) override { record_event("reset", stream, ""); }
 
@@ -48,7 +48,7 @@ class EchoHandler final : public Http2Session::Handler {
 
  private:
   void record_event(std::string_view event, const Stream& stream, std::string_view detail) {
-    require(http2.find(stream.id()) != nullptr || event == "reset", "events are of streams that there are");
+    require(http2.find_stream(stream.id()) != nullptr || event == "reset", "events are of streams that there are");
     events.append(event).append(std::to_string(stream.id())).append(detail).append("\n");
   }
 };

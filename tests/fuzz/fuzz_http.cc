@@ -36,11 +36,11 @@ cc::Task<Response> echo(Request& request) {
   for (const std::string& capture : request.path_params)
     add_text(capture);
   add_text(request.path());
-  add_text(request.query("a").value_or("none"));
+  add_text(request.query_param("a").value_or("none"));
   add_text(request.find_unknown_query_param({"a", "b"}).value_or("none"));
   if (const auto etags = parse_etags(request.header("If-None-Match"))) {
     for (const auto& tag : etags->tags)
-      add(tag.opaque);
+      add(tag.opaque_tag);
   }
   add(request.header("Authorization"));
   require(request.path().size() <= request.target.size(), "the path is part of the target");
@@ -48,7 +48,7 @@ cc::Task<Response> echo(Request& request) {
   require(request.request_id.size() >= 1 && request.request_id.size() <= 64, "each request has an id");
   add(request.body);
   Response response = Response::text(200, std::move(out));
-  response.header("X-Echo", request.header("X-Echo"));
+  response.add_header("X-Echo", request.header("X-Echo"));
   co_return response;
 }
 
@@ -122,20 +122,20 @@ std::string round_trip(std::string_view bytes, std::size_t chunk_size) {
       read_responses(sockets[1], responses);
     };
     pump();
-    while (!bytes.empty() && connections.size() == 1) {
+    while (!bytes.empty() && connections.connection_count() == 1) {
       const std::string_view chunk = bytes.substr(0, chunk_size);
       const ssize_t written = ::send(sockets[1], chunk.data(), chunk.size(), MSG_NOSIGNAL | MSG_DONTWAIT);
       if (written > 0) bytes.remove_prefix(static_cast<std::size_t>(written));
       pump();
     }
     ::shutdown(sockets[1], SHUT_WR);
-    for (int turns = 0; connections.size() == 1 && turns < 1000; ++turns)
+    for (int turns = 0; connections.connection_count() == 1 && turns < 1000; ++turns)
       pump();
-    require(connections.size() == 0, "the connection ends when the client stops sending");
+    require(connections.connection_count() == 0, "the connection ends when the client stops sending");
     pump();
   }
   ::close(sockets[1]);
-  require(usage.connections == 0, "connections are counted down");
+  require(usage.connection_count == 0, "connections are counted down");
   return out + summarize_responses(responses);
 }
 

@@ -18,7 +18,7 @@ void check_records(std::string_view bytes, std::size_t step) {
   RecordReader reader;
   std::string reencoded;
   for (std::size_t offset = 0; offset < bytes.size(); offset += step) {
-    reader.input() += bytes.substr(offset, step);
+    reader.input_buffer() += bytes.substr(offset, step);
     for (;;) {
       const auto record = reader.next();
       if (!record) return;
@@ -28,9 +28,9 @@ void check_records(std::string_view bytes, std::size_t step) {
       if (hello) require(decode_hello(encode(*hello)).has_value(), "a hello survives being passed on");
       const auto error = decode_error((*record)->content);
       if (error) require(cc::escape_unprintable(error->message) == error->message, "a refusal can be shown");
-      const auto message = decode((*record)->content);
+      const auto message = decode_message((*record)->content);
       if (const auto* report = message ? std::get_if<ProgressReport>(&message->content) : nullptr)
-        require(std::get<ProgressReport>(decode(encode(*report)).value().content) == *report, "a report survives being sent");
+        require(std::get<ProgressReport>(decode_message(encode(*report)).value().content) == *report, "a report survives being sent");
       static_cast<void>(SnapshotMessage::decode((*record)->content));
     }
   }

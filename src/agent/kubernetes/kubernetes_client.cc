@@ -83,7 +83,7 @@ KubernetesClient::KubernetesClient(http::Client client, std::string namespace_na
     : client_(std::move(client)), namespace_(std::move(namespace_name)), service_account_(std::move(account)) {}
 
 Result<KubernetesClient> KubernetesClient::in_cluster(std::string namespace_name) {
-  const http::ServerUrl server{.tls = true,
+  const http::ServerUrl server{.use_tls = true,
                                .host = getenv_or("KUBERNETES_SERVICE_HOST", ""),
                                .port = getenv_or("KUBERNETES_SERVICE_PORT", "443")};
   if (server.host.empty()) return fail(errors::KubernetesNotInPod{});
@@ -184,7 +184,7 @@ Result<> KubernetesClient::add_warning_event(const ResourceRef& workload, const 
   event["message"] = message;
   event["source"].emplace_object()["component"] = "config-center-agent";
   event["count"] = 1;
-  const std::string now = format_time(SystemClock().wall_time());
+  const std::string now = format_timestamp(SystemClock().wall_time());
   event["firstTimestamp"] = now;
   event["lastTimestamp"] = now;
   const std::string name = "config-center." + to_hex(random_bytes(kEventNameBytes));

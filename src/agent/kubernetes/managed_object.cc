@@ -116,7 +116,7 @@ std::string hash_settings(const ObjectSettings& object, const AgentSettings& age
     add_key_settings(file.key_options);
     if (file.render_mode == RenderMode::from_template) text += read_file(file.template_file).value_or("");
   }
-  for (const auto& [header, value] : http::instance_headers())
+  for (const auto& [header, value] : http::instance_headers_from_env())
     text += fmt::format("\n{}: {}", header, value);
   return sha256_hex(text);
 }
@@ -185,8 +185,8 @@ std::string ManagedObject::writer_id() const {
 
 // After a start, the configs can come from the last copy, or from a node that is behind.
 Result<> ManagedObject::check_not_stale() const {
-  const Revision written = parse_uint(get_annotation(live_, kRevisionAnnotation), "revision").value_or(0);
-  const std::string timeline = get_annotation(live_, kTimelineAnnotation);
+  const Revision written = parse_uint(get_annotation(live_object_, kRevisionAnnotation), "revision").value_or(0);
+  const std::string timeline = get_annotation(live_object_, kTimelineAnnotation);
   if (!timeline.empty() && timeline != desired_->position.timeline) {  // revisions of two timelines cannot be compared
     if (!desired_->is_timeline_confirmed)
       return fail(errors::KubernetesObjectOfOtherTimeline{.object = resource().to_string()});
@@ -202,51 +202,51 @@ Result<> ManagedObject::check_not_stale() const {
 // The contents to go back to, if the object has `data` and its pods fail.
 std::vector<ManagedObject::PreviousContent> ManagedObject::rollback_candidates(const ObjectData& data) const {
   if (settings_->restart_workloads.empty()) return {};
-  std::vector<PreviousContent> candidates = previous_;
+  std::vector<PreviousContent> candidates = previous_contents_;
   candidates.push_back({.checksum = last_good_checksum(), .data = last_good_});
   candidates.erase(std::ranges::find(candidates, compute_data_checksum(data, salt_), &PreviousContent::checksum), candidates.end());
   if (candidates.size() > 2) candidates.erase(candidates.begin() + 1, candidates.end() - 1);
   return candidates;
 }
 
-void ManagedObject::load_previous_contents(KubernetesClient& api) {
-  const std::string checksums = get_annotation(live_, kEarlierAnnotation);
+void ManagedObject::load_previous_contents(KubernetesClient& client) {
+  const std::string checksums = get_annotation(live_object_, kEarlierAnnotation);
   for (const std::string_view checksum : split(checksums, ' ')) {
     const ResourceRef snapshot = snapshot_resource(resource(), checksum);
     if (!is_snapshot_name(resource(), snapshot.name)) continue;
-    PreviousContent& previous = previous_.emplace_back(PreviousContent{.checksum = std::string(checksum), .data = std::nullopt});
-    const auto found = api.get(snapshot);
+    PreviousContent& previous = previous_contents_.emplace_back(PreviousContent{.checksum = std::string(checksum), .data = std::nullopt});
+    const auto found = client.get(snapshot);
     if (!found) continue;
     ObjectData data = decode_data(resource(), *found);
     if (compute_data_checksum(data, salt_) == checksum) previous.data = std::move(data);
   }
 }
 
-Result<> ManagedObject::read(KubernetesClient& api) {
-  auto live = api.get(resource());
+Result<> ManagedObject::read_live_object(KubernetesClient& client) {
+  auto live = client.get(resource());
   if (!live && live.error().code != Code::not_found) return fail(std::move(live).error());
-  live_ = live ? *std::move(live) : json::value();
-  if (!live_.is_null()) {
-    if (get_annotation(live_, kOwnerAnnotation) != api.service_account()) {
+  live_object_ = live ? *std::move(live) : json::value();
+  if (!live_object_.is_null()) {
+    if (get_annotation(live_object_, kOwnerAnnotation) != client.service_account()) {
       return fail(errors::KubernetesNotOwned{
-          .object = resource().to_string(), .annotation = kOwnerAnnotation, .account = api.service_account()});
+          .object = resource().to_string(), .annotation = kOwnerAnnotation, .account = client.service_account()});
     }
-    if (const std::string type = nested_string(live_, {"type"}); !settings_->secret_type.empty() && type != settings_->secret_type)
+    if (const std::string type = nested_string(live_object_, {"type"}); !settings_->secret_type.empty() && type != settings_->secret_type)
       return fail(errors::KubernetesOtherType{.object = resource().to_string(), .type = type, .wanted = settings_->secret_type});
     // An agent that starts takes the object over, because its settings may have changed. So the earlier one yields.
-    const std::string other = get_annotation(live_, kWriterAnnotation);
+    const std::string other = get_annotation(live_object_, kWriterAnnotation);
     if (!stored_writer_id_.empty() && !other.empty() && other != stored_writer_id_ && other != writer_id())
       return fail(errors::KubernetesOtherWriter{.object = resource().to_string()});
     // Pods can have a newer content than the object, so an equal content is enough only without workloads.
-    if (!settings_->restart_workloads.empty() || decode_data(resource(), live_) != desired_->data) TRYV(check_not_stale());
-    if (const std::string salt = get_annotation(live_, kSaltAnnotation); !salt.empty()) salt_ = salt;
-    if (is_failure_stored_) failed_rollout_ = parse_failed_rollout(get_annotation(live_, kRefusedAnnotation));
-    const std::string snapshots = get_annotation(live_, kSnapshotsAnnotation);
+    if (!settings_->restart_workloads.empty() || decode_data(resource(), live_object_) != desired_->data) TRYV(check_not_stale());
+    if (const std::string salt = get_annotation(live_object_, kSaltAnnotation); !salt.empty()) salt_ = salt;
+    if (is_failure_stored_) failed_rollout_ = parse_failed_rollout(get_annotation(live_object_, kRefusedAnnotation));
+    const std::string snapshots = get_annotation(live_object_, kSnapshotsAnnotation);
     for (const std::string_view name : split(snapshots, ' '))
       if (is_snapshot_name(resource(), name)) snapshots_.emplace(name);
-    if (!last_good_ && !get_annotation(live_, kRevisionAnnotation).empty()) {
-      last_good_ = decode_data(resource(), live_);
-      load_previous_contents(api);
+    if (!last_good_ && !get_annotation(live_object_, kRevisionAnnotation).empty()) {
+      last_good_ = decode_data(resource(), live_object_);
+      load_previous_contents(client);
     }
   }
   if (!last_good_) last_good_ = desired_->data;
@@ -254,22 +254,22 @@ Result<> ManagedObject::read(KubernetesClient& api) {
 }
 
 // A Role can allow `get` only for fixed names. Without it, `create` shows whether the snapshot exists.
-Result<> ManagedObject::create_snapshot(KubernetesClient& api, const ObjectData& data) {
+Result<> ManagedObject::create_snapshot(KubernetesClient& client, const ObjectData& data) {
   const ResourceRef snapshot = snapshot_resource(resource(), compute_data_checksum(data, salt_));
-  const auto found = api.get(snapshot);
-  if (found && get_annotation(*found, kOwnerAnnotation) != api.service_account()) {
+  const auto found = client.get(snapshot);
+  if (found && get_annotation(*found, kOwnerAnnotation) != client.service_account()) {
     return fail(errors::KubernetesNotOwned{
-        .object = snapshot.to_string(), .annotation = kOwnerAnnotation, .account = api.service_account()});
+        .object = snapshot.to_string(), .annotation = kOwnerAnnotation, .account = client.service_account()});
   }
   if (!found) {
     if (found.error().code != Code::not_found && found.error().code != Code::permission_denied)
       return fail(found.error());
     json::object annotations;
-    annotations[kOwnerAnnotation] = api.service_account();
-    const std::string type = live_.is_null() ? settings_->secret_type : nested_string(live_, {"type"});
+    annotations[kOwnerAnnotation] = client.service_account();
+    const std::string type = live_object_.is_null() ? settings_->secret_type : nested_string(live_object_, {"type"});
     json::object object = make_object(type, {}, std::move(annotations), encode_data(resource(), data));
     object["immutable"] = true;
-    const auto created = api.create(snapshot, std::move(object));
+    const auto created = client.create(snapshot, std::move(object));
     if (!created && created.error().code != Code::already_exists) return fail(created.error());
     if (created) log.info("snapshot created", {{"object", snapshot.to_string()}});
   }
@@ -277,10 +277,10 @@ Result<> ManagedObject::create_snapshot(KubernetesClient& api, const ObjectData&
   return {};
 }
 
-Result<> ManagedObject::store(KubernetesClient& api, const ObjectData& data) {
+Result<> ManagedObject::store_data(KubernetesClient& client, const ObjectData& data) {
   const std::vector<PreviousContent> previous = rollback_candidates(data);
   const std::pair<std::string_view, std::string> desired_annotations[] = {
-      {kOwnerAnnotation, api.service_account()},
+      {kOwnerAnnotation, client.service_account()},
       {kWriterAnnotation, writer_id()},
       {kSaltAnnotation, salt_},
       {kSnapshotsAnnotation, fmt::format("{}", fmt::join(snapshots_, " "))},
@@ -288,31 +288,31 @@ Result<> ManagedObject::store(KubernetesClient& api, const ObjectData& data) {
       {kRefusedAnnotation, failed_rollout_ ? serialize_failed_rollout(*failed_rollout_) : ""}};
   json::object annotations;
   for (const auto& [name, value] : desired_annotations)
-    if (value != get_annotation(live_, name)) annotations[name] = value.empty() ? json::value() : json::value(value);
-  json::object changes = make_data_patch(live_, encode_data(resource(), data));
-  const bool has_same_data = changes.empty() && find_nested(live_, {"binaryData"}) == nullptr;
+    if (value != get_annotation(live_object_, name)) annotations[name] = value.empty() ? json::value() : json::value(value);
+  json::object changes = make_data_patch(live_object_, encode_data(resource(), data));
+  const bool has_same_data = changes.empty() && find_nested(live_object_, {"binaryData"}) == nullptr;
   if (has_same_data && !check_not_stale()) return {};
-  json::object labels = make_label_patch(live_, settings_->labels);
+  json::object labels = make_label_patch(live_object_, settings_->labels);
   if (!has_same_data || !annotations.empty() || !labels.empty()) {
     const Revision revision = desired_->position.revision;
     annotations[kRevisionAnnotation] = std::to_string(revision);
     annotations[kTimelineAnnotation] = desired_->position.timeline;
-    if (live_.is_null()) {
-      TRY(live_, api.create(resource(), make_object(settings_->secret_type, std::move(labels), std::move(annotations),
+    if (live_object_.is_null()) {
+      TRY(live_object_, client.create(resource(), make_object(settings_->secret_type, std::move(labels), std::move(annotations),
                                                    std::move(changes))));
       log.info("object created", {{"object", resource().to_string()}, {"revision", revision}});
     } else {
-      if (!has_same_data && nested_bool(live_, {"immutable"}))
+      if (!has_same_data && nested_bool(live_object_, {"immutable"}))
         return fail(errors::KubernetesImmutable{.object = resource().to_string()});
       json::object patch, metadata;
-      // With the version, nothing is overwritten that read() has not checked.
-      metadata["resourceVersion"] = nested_string(live_, {"metadata", "resourceVersion"});
+      // With the version, nothing is overwritten that read_live_object() has not checked.
+      metadata["resourceVersion"] = nested_string(live_object_, {"metadata", "resourceVersion"});
       metadata["labels"] = std::move(labels);
       metadata["annotations"] = std::move(annotations);
       patch["metadata"] = std::move(metadata);
       patch["data"] = std::move(changes);
       patch["binaryData"] = nullptr;
-      TRY(live_, api.patch(resource(), patch));
+      TRY(live_object_, client.patch(resource(), patch));
       if (!has_same_data) log.info("object updated", {{"object", resource().to_string()}, {"revision", revision}});
     }
   }
@@ -321,51 +321,51 @@ Result<> ManagedObject::store(KubernetesClient& api, const ObjectData& data) {
   return {};
 }
 
-Result<> ManagedObject::write(KubernetesClient& api, bool use_snapshots, bool in_place) {
+Result<> ManagedObject::write(KubernetesClient& client, bool use_snapshots, bool in_place) {
   snapshot_error_.reset();
   has_snapshot_ = false;
   if (use_snapshots) {
-    const Result<> created = create_snapshot(api, target_data());
+    const Result<> created = create_snapshot(client, target_data());
     if (!created && !created.error().is<errors::KubernetesForbidden>()) return created;
     has_snapshot_ = created.has_value();
     if (!created) snapshot_error_ = created.error();
   }
-  return store(api, in_place || snapshot_error_ ? target_data() : *last_good_);
+  return store_data(client, in_place || snapshot_error_ ? target_data() : *last_good_);
 }
 
-PodContent ManagedObject::pod_content() const {
+PodContentRef ManagedObject::pod_content() const {
   return {.object = resource(),
           .checksum = compute_data_checksum(target_data(), salt_),
           .is_in_snapshot = has_snapshot_,
-          .is_in_object = decode_data(resource(), live_) == target_data()};
+          .is_in_object = decode_data(resource(), live_object_) == target_data()};
 }
 
-Result<> ManagedObject::commit_rollout(KubernetesClient& api) {
-  TRYV(store(api, desired_->data));
-  previous_ = rollback_candidates(desired_->data);
+Result<> ManagedObject::commit_rollout(KubernetesClient& client) {
+  TRYV(store_data(client, desired_->data));
+  previous_contents_ = rollback_candidates(desired_->data);
   last_good_ = desired_->data;
   return {};
 }
 
 bool ManagedObject::roll_back() {
-  if (previous_.empty() || !previous_.back().data) return false;
-  last_good_ = std::move(previous_.back().data);
-  previous_.pop_back();
+  if (previous_contents_.empty() || !previous_contents_.back().data) return false;
+  last_good_ = std::move(previous_contents_.back().data);
+  previous_contents_.pop_back();
   return true;
 }
 
-Result<> ManagedObject::delete_old_snapshots(KubernetesClient& api) {
+Result<> ManagedObject::delete_old_snapshots(KubernetesClient& client) {
   std::set<std::string> needed{snapshot_resource(resource(), last_good_checksum()).name};
-  for (const PreviousContent& entry : previous_)
+  for (const PreviousContent& entry : previous_contents_)
     needed.insert(snapshot_resource(resource(), entry.checksum).name);
   Result<> result;
   for (const std::string& name : std::set<std::string>(snapshots_)) {
     if (needed.contains(name)) continue;
-    const Result<> deleted = api.remove({.kind = resource().kind, .name = name});
+    const Result<> deleted = client.remove({.kind = resource().kind, .name = name});
     if (!deleted) result = deleted;
     if (deleted || deleted.error().code == Code::permission_denied) snapshots_.erase(name);
   }
-  TRYV(store(api, *last_good_));
+  TRYV(store_data(client, *last_good_));
   return result;
 }
 

@@ -25,8 +25,8 @@ Result<> add_variables(ObjectData& data, const ObjectSettings& object, const Con
                        const RenderOptions& options) {
   TRYV(check_configs_exist(object.variable_selectors, configs));
   TRY(const MergedConfigs merged, merge_configs(configs, object.variable_selectors, options.profiles));
-  TRY(const FlatKeys keys, object.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
-  const EnvVariables variables = to_env_variables(
+  TRY(const FlatKeyValues keys, object.key_options.keep_placeholders ? merged.keys : resolve_merged_keys(merged, options.resolve_placeholders));
+  const RenderedVariables variables = to_env_variables(
       keys, {.prefix = object.variable_prefix, .style = object.key_options.variable_style, .verbatim_keys = merged.env_keys});
   for (const auto* warnings : {&merged.warnings, &variables.warnings})
     for (const std::string& warning : *warnings)
@@ -42,7 +42,7 @@ Result<> add_file(ObjectData& data, const ObjectFileSettings& file, const Config
     return add_value(data, file.key, std::move(content));
   }
   TRYV(check_configs_exist(file.selectors, configs));
-  for (const Config* config : select_configs(configs, file.selectors)) {
+  for (const FetchedConfig* config : select_configs(configs, file.selectors)) {
     auto added = add_value(data, config->address.substr(config->address.rfind('/') + 1), config->content);
     if (!added)
       return fail(std::move(added).error().with_context(config->address).with_advice(errors::KubernetesNameKey{}));
@@ -57,13 +57,13 @@ Result<ObjectData> render_object_data(const ObjectSettings& object, const Config
   const bool is_config_map = object.resource.kind == ResourceKind::config_map;
   // Only these are passed on, so that no import can reach a secret config of another object.
   ConfigSet selected;
-  for (const Config* config : select_configs(configs, object.all_selectors())) {
-    if (is_config_map && config->secret) return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
+  for (const FetchedConfig* config : select_configs(configs, object.all_selectors())) {
+    if (is_config_map && config->is_secret) return fail(errors::KubernetesSecretInConfigMap{.key = config->address});
     selected.by_address.emplace(config->address, *config);
   }
   const RenderOptions options{
       .profiles = profiles,
-      .resolve_placeholders = [](const FlatKeys& keys) { return resolve_placeholders(keys); },
+      .resolve_placeholders = [](const FlatKeyValues& keys) { return resolve_placeholders(keys); },
       .on_warning = [&](const std::string& warning) { log.warn(warning, {{"object", object.resource.to_string()}}); }};
   ObjectData data;
   if (!object.variable_selectors.empty()) TRYV(add_variables(data, object, selected, options));

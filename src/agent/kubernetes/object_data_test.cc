@@ -15,7 +15,7 @@ using ::testing::Pair;
 
 class ObjectDataTest : public ::testing::Test {
  protected:
-  Config& publish(const std::string& name, Format format, std::string content) {
+  FetchedConfig& publish(const std::string& name, Format format, std::string content) {
     const std::string key = "dev/shop/default/" + name;
     return configs_.by_address[key] = {.address = key, .format = format, .content = std::move(content)};
   }
@@ -51,7 +51,7 @@ TEST_F(ObjectDataTest, HasOneKeyForEachFile) {
 }
 
 TEST_F(ObjectDataTest, NeverPutsASecretConfigIntoAConfigMap) {
-  publish("a.properties", Format::properties, "password=1\n").secret = true;
+  publish("a.properties", Format::properties, "password=1\n").is_secret = true;
   for (const std::string use : {"variables: dev/shop/", "files: [dev/shop/default/a.properties]",
                                 "files: [{key: a, configs: dev/shop/default/, format: json}]"}) {
     EXPECT_THAT(refusal("config_map: a, " + use), HasReason("kubernetes_secret_in_config_map"));

@@ -52,15 +52,15 @@ ObjectReconciler::ObjectReconciler(const AgentSettings& settings, std::chrono::m
   }
 }
 
-void ObjectReconciler::render(const ConfigSet& configs, bool configs_changed) {
+void ObjectReconciler::render_objects(const ConfigSet& configs, bool configs_changed) {
   const SteadyTime now = steady_now();
   bool must_wait = false;
   for (ObjectEntry& entry : objects_) {
     ManagedObject& object = entry.managed;
     const bool differs = (configs_changed || object.render_error()) && object.render(configs);
     if (object.settings().restart_workloads.empty()) object.promote_pending();
-    if (differs && object.has_pending()) last_change_at_ = now;
-    must_wait |= object.has_pending() && !object.is_pending_last_good();  // a rollback goes at once
+    if (differs && object.has_pending_content()) last_change_at_ = now;
+    must_wait |= object.has_pending_content() && !object.is_pending_last_good();  // a rollback goes at once
   }
   if (!first_change_at_) first_change_at_ = now;
   if (must_wait && now < std::min(last_change_at_ + kDebounceDelay, *first_change_at_ + kMaxDebounceDelay)) return;
@@ -69,15 +69,15 @@ void ObjectReconciler::render(const ConfigSet& configs, bool configs_changed) {
     entry.managed.promote_pending();
 }
 
-void ObjectReconciler::read_all(KubernetesClient& api) {
+void ObjectReconciler::read_live_resources(KubernetesClient& client) {
   for (ObjectEntry& entry : objects_)
-    entry.sync_result = entry.managed.has_content() ? entry.managed.read(api) : Result<>();
+    entry.sync_result = entry.managed.has_content() ? entry.managed.read_live_object(client) : Result<>();
   for (auto& [name, workload] : workloads_) {
-    auto live = api.get(name);
-    workload.live = live ? std::move(*live) : json::value();
+    auto live = client.get(name);
+    workload.live_object = live ? std::move(*live) : json::value();
     workload.sync_result = {};
     if (!live && live.error().code != Code::not_found) workload.sync_result = fail(std::move(live).error());
-    if (find_nested(workload.live, {"spec", "workloadRef"}) != nullptr)
+    if (find_nested(workload.live_object, {"spec", "workloadRef"}) != nullptr)
       workload.sync_result = fail(errors::KubernetesRolloutWithoutTemplate{.object = name.to_string()});
   }
   // An object that could not be read has no known checksum.
@@ -94,33 +94,33 @@ void ObjectReconciler::read_all(KubernetesClient& api) {
   }
 }
 
-void ObjectReconciler::write_objects(KubernetesClient& api) {
+void ObjectReconciler::write_objects(KubernetesClient& client) {
   for (ObjectEntry& entry : objects_) {
     ManagedObject& object = entry.managed;
     if (!entry.sync_result || !object.has_content()) continue;
     const std::string subject = object.resource().to_string();
     bool with_snapshots = false, in_place = object.settings().restart_workloads.empty();
     for (const auto& [name, workload] : workloads_) {
-      if (workload.live.is_null()) continue;
+      if (workload.live_object.is_null()) continue;
       const std::string pair = fmt::format("{} in {}", subject, name.to_string());
       if (std::ranges::count(object.settings().restart_workloads, name) == 0) {
-        if (mounts_with_sub_path(workload.live, object.resource()))
+        if (mounts_with_sub_path(workload.live_object, object.resource()))
           failure_log_.warn_once("running pods never get a change", pair, "it is mounted with subPath; add it to `restart`");
-      } else if (uses_object(workload.live, object.resource())) {
+      } else if (workload_uses_object(workload.live_object, object.resource())) {
         with_snapshots = true;
       } else {
         in_place = true;
         failure_log_.warn_once("old pods can get a new content, too", pair, "the pod template does not name the object");
       }
     }
-    entry.sync_result = object.write(api, with_snapshots, in_place);
+    entry.sync_result = object.write(client, with_snapshots, in_place);
     if (object.snapshot_error())
       failure_log_.warn_once("old pods can get a new content, too", subject, object.snapshot_error()->message);
   }
 }
 
-Result<> ObjectReconciler::patch_pod_template(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload) {
-  std::vector<PodContent> contents;
+Result<> ObjectReconciler::patch_pod_template(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload) {
+  std::vector<PodContentRef> contents;
   const ManagedObject* invalid = nullptr;
   bool rolling_out = false, in_probation = false;
   for (const std::size_t index : workload.object_indexes) {
@@ -135,12 +135,12 @@ Result<> ObjectReconciler::patch_pod_template(KubernetesClient& api, const Resou
   // An agent that starts does not know how far the last rollout has got.
   workload.is_watched |= rolling_out || (in_probation && !workload.was_seen);
   workload.was_seen = true;
-  const auto patch = make_template_patch(workload.live, contents);
+  const auto patch = make_template_patch(workload.live_object, contents);
   if (!patch) return {};
   // Pods get no half of a change. The way back is always open.
   if (rolling_out && invalid != nullptr) return fail(errors::KubernetesRestartWaits{.object = invalid->resource().to_string()});
-  TRY(workload.live, api.patch(name, *patch));
-  log.info("restart requested", {{"workload", name.to_string()}});
+  TRY(workload.live_object, client.patch(workload_ref, *patch));
+  log.info("restart requested", {{"workload", workload_ref.to_string()}});
   workload.is_watched = true;
   workload.complete_since.reset();
   workload.failure_reason.clear();
@@ -148,11 +148,11 @@ Result<> ObjectReconciler::patch_pod_template(KubernetesClient& api, const Resou
 }
 
 // Returns the failure of a pod that has the contents of the template.
-std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& api, const ResourceRef& name,
+std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& client, const ResourceRef& workload_ref,
                                                       const WorkloadEntry& workload) {
-  const auto pods = api.list_pods(pod_label_selector(workload.live));
+  const auto pods = client.list_pods(pod_label_selector(workload.live_object));
   if (!pods) {
-    failure_log_.warn_once("cannot see the pods; only the progress deadline of a Deployment stops a bad content", name.to_string(),
+    failure_log_.warn_once("cannot see the pods; only the progress deadline of a Deployment stops a bad content", workload_ref.to_string(),
                    pods.error().message);
     return std::nullopt;
   }
@@ -162,7 +162,7 @@ std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& a
     bool is_new = true, is_abandoned = false;
     for (const std::size_t index : workload.object_indexes) {
       const ManagedObject& object = objects_[index].managed;
-      const std::string pod_checksum = nested_string(pod, {"metadata", "annotations", checksum_annotation(object.resource())});
+      const std::string pod_checksum = nested_string(pod, {"metadata", "annotations", checksum_annotation_key(object.resource())});
       if (pod_checksum == object.pod_content().checksum) continue;
       is_new = false;
       is_abandoned |= !pod_checksum.empty() && pod_checksum != object.last_good_checksum();
@@ -170,16 +170,16 @@ std::optional<std::string> ObjectReconciler::find_failed_pod(KubernetesClient& a
     if (is_new) return failure;
     // A StatefulSet waits for such a pod for ever, also when its template has changed again.
     const ResourceRef stuck{.kind = ResourceKind::pod, .name = nested_string(pod, {"metadata", "name"})};
-    if (!is_abandoned || name.kind != ResourceKind::stateful_set || !stuck.name.starts_with(name.name + "-")) continue;
-    if (const auto deleted = api.remove(stuck); !deleted)
+    if (!is_abandoned || workload_ref.kind != ResourceKind::stateful_set || !stuck.name.starts_with(workload_ref.name + "-")) continue;
+    if (const auto deleted = client.remove(stuck); !deleted)
       failure_log_.warn_once("delete this pod; its StatefulSet does not replace it", stuck.to_string(), deleted.error().message);
   }
   return std::nullopt;
 }
 
 // Returns whether there are contents to go back to.
-bool ObjectReconciler::fail_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload, const std::string& cause) {
-  FailedRollout failed{.checksums = {}, .reason = fmt::format("the rollout of {} failed: {}", name.to_string(), cause)};
+bool ObjectReconciler::fail_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload, const std::string& cause) {
+  FailedRollout failed{.checksums = {}, .reason = fmt::format("the rollout of {} failed: {}", workload_ref.to_string(), cause)};
   for (const std::size_t index : workload.object_indexes) {
     const ManagedObject& object = objects_[index].managed;
     if (object.is_rolling_out()) failed.checksums.emplace(object.resource().to_string(), object.desired_checksum());
@@ -198,26 +198,26 @@ bool ObjectReconciler::fail_rollout(KubernetesClient& api, const ResourceRef& na
   const std::string_view next = can_roll_back ? "going back to the last good content" : "there is no earlier content";
   log.error(fmt::format("the configs are refused; {}", next), {{"reason", failed.reason}});
   const auto written =
-      api.add_warning_event(name, workload.live, "ConfigRefused", fmt::format("{}; {}", failed.reason, next));
-  if (!written) failure_log_.warn_once("cannot write an Event", name.to_string(), written.error().message);
+      client.add_warning_event(workload_ref, workload.live_object, "ConfigRefused", fmt::format("{}; {}", failed.reason, next));
+  if (!written) failure_log_.warn_once("cannot write an Event", workload_ref.to_string(), written.error().message);
   return can_roll_back;
 }
 
 // Returns whether it has refused contents, so that the templates must change.
-bool ObjectReconciler::poll_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload) {
-  workload.status = parse_workload_status(name.kind, workload.live);
+bool ObjectReconciler::poll_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload) {
+  workload.status = parse_workload_status(workload_ref.kind, workload.live_object);
   const WorkloadStatus& status = workload.status;
   if (status.phase != RolloutPhase::complete) workload.complete_since.reset();
   if (workload.is_watched || (workload.probation_until && steady_now() >= *workload.probation_until))
     workload.probation_until.reset();
   if ((!workload.is_watched && !workload.probation_until) || status.phase == RolloutPhase::unobserved) return false;
-  if (status.phase == RolloutPhase::paused) failure_log_.warn_once("the rollout waits", name.to_string(), status.reason);
-  std::optional<std::string> failure = status.has_pods ? find_failed_pod(api, name, workload) : std::nullopt;
+  if (status.phase == RolloutPhase::paused) failure_log_.warn_once("the rollout waits", workload_ref.to_string(), status.reason);
+  std::optional<std::string> failure = status.has_pods ? find_failed_pod(client, workload_ref, workload) : std::nullopt;
   if (!failure && status.phase == RolloutPhase::stalled) failure = status.reason;
   if (failure) {
     workload.is_watched = true;
     workload.complete_since.reset();
-    return fail_rollout(api, name, workload, *failure);
+    return fail_rollout(client, workload_ref, workload, *failure);
   }
   if (status.phase != RolloutPhase::complete) return false;
   if (!status.has_pods) workload.probation_until.reset();
@@ -233,7 +233,7 @@ bool ObjectReconciler::poll_rollout(KubernetesClient& api, const ResourceRef& na
 }
 
 // Accepts its content and deletes its old snapshots, when its workloads have got so far.
-void ObjectReconciler::finish_rollout(KubernetesClient& api, ObjectEntry& object) {
+void ObjectReconciler::finish_rollout(KubernetesClient& client, ObjectEntry& object) {
   if (!object.sync_result || !object.managed.has_content()) return;
   bool has_old_pods = false, in_probation = false;
   for (const ResourceRef& name : object.managed.settings().restart_workloads) {
@@ -242,11 +242,11 @@ void ObjectReconciler::finish_rollout(KubernetesClient& api, ObjectEntry& object
     has_old_pods |= workload.status.phase != RolloutPhase::complete;
     in_probation |= workload.probation_until.has_value();
   }
-  if (object.managed.is_rolling_out()) object.sync_result = object.managed.commit_rollout(api);
+  if (object.managed.is_rolling_out()) object.sync_result = object.managed.commit_rollout(client);
   if (!in_probation) object.managed.end_probation();
   // Without `restart_workloads`, snapshots are from earlier settings, and an unknown workload can use them.
   if (!object.sync_result || has_old_pods || object.managed.settings().restart_workloads.empty()) return;
-  if (const auto deleted = object.managed.delete_old_snapshots(api); !deleted)
+  if (const auto deleted = object.managed.delete_old_snapshots(client); !deleted)
     failure_log_.warn_once("cannot delete an old snapshot", object.managed.resource().to_string(), deleted.error().message);
 }
 
@@ -277,20 +277,20 @@ ObjectReconciler::ReconcileResult ObjectReconciler::log_and_summarize() {
 }
 
 ObjectReconciler::ReconcileResult ObjectReconciler::reconcile(const ConfigSet& configs, bool configs_changed) {
-  render(configs, configs_changed);
-  auto api = KubernetesClient::in_cluster();
-  if (!api) {
+  render_objects(configs, configs_changed);
+  auto client = KubernetesClient::in_cluster();
+  if (!client) {
     for (ObjectEntry& entry : objects_)
-      entry.sync_result = fail(api.error());
+      entry.sync_result = fail(client.error());
     return log_and_summarize();
   }
   // After a refusal, a second round goes back. It can refuse only other contents, so the rounds end.
   for (bool has_refused = true; std::exchange(has_refused, false);) {
-    read_all(*api);
-    write_objects(*api);
+    read_live_resources(*client);
+    write_objects(*client);
     for (auto& [name, workload] : workloads_) {
       if (!workload.sync_result) continue;
-      if (workload.live.is_null()) {
+      if (workload.live_object.is_null()) {
         failure_log_.warn_once("nothing is restarted", name.to_string(), "the workload does not exist");
         workload.status = {};
         workload.is_watched = false;
@@ -298,13 +298,13 @@ ObjectReconciler::ReconcileResult ObjectReconciler::reconcile(const ConfigSet& c
         workload.failure_reason.clear();
         continue;
       }
-      workload.sync_result = patch_pod_template(*api, name, workload);
-      has_refused = workload.sync_result && poll_rollout(*api, name, workload);
+      workload.sync_result = patch_pod_template(*client, name, workload);
+      has_refused = workload.sync_result && poll_rollout(*client, name, workload);
       if (has_refused) break;
     }
   }
   for (ObjectEntry& entry : objects_)
-    finish_rollout(*api, entry);
+    finish_rollout(*client, entry);
   return log_and_summarize();
 }
 
@@ -317,7 +317,7 @@ OutputStatus ObjectReconciler::object_status(const ResourceRef& resource) const 
     if (other.state > worst.state) worst = std::move(other);
   };
   // What is known is about the content before it.
-  if (managed.has_pending()) {
+  if (managed.has_pending_content()) {
     add({.state = ApplyState::applying});
     return worst;
   }

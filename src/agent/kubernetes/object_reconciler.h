@@ -46,7 +46,7 @@ class ObjectReconciler {
   };
   struct WorkloadEntry {
     std::vector<std::size_t> object_indexes;  // indexes of those that restart it
-    boost::json::value live;           // null: it does not exist
+    boost::json::value live_object;           // null: it does not exist
     Result<> sync_result;
     WorkloadStatus status;
     bool is_watched = false;             // until it is complete with the contents that it has now
@@ -56,14 +56,14 @@ class ObjectReconciler {
     std::string failure_reason;  // of contents that have no better predecessor
   };
 
-  void render(const ConfigSet& configs, bool configs_changed);
-  void read_all(KubernetesClient& api);
-  void write_objects(KubernetesClient& api);
-  Result<> patch_pod_template(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload);
-  bool poll_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload);
-  std::optional<std::string> find_failed_pod(KubernetesClient& api, const ResourceRef& name, const WorkloadEntry& workload);
-  bool fail_rollout(KubernetesClient& api, const ResourceRef& name, WorkloadEntry& workload, const std::string& cause);
-  void finish_rollout(KubernetesClient& api, ObjectEntry& object);
+  void render_objects(const ConfigSet& configs, bool configs_changed);
+  void read_live_resources(KubernetesClient& client);
+  void write_objects(KubernetesClient& client);
+  Result<> patch_pod_template(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload);
+  bool poll_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload);
+  std::optional<std::string> find_failed_pod(KubernetesClient& client, const ResourceRef& workload_ref, const WorkloadEntry& workload);
+  bool fail_rollout(KubernetesClient& client, const ResourceRef& workload_ref, WorkloadEntry& workload, const std::string& cause);
+  void finish_rollout(KubernetesClient& client, ObjectEntry& object);
   ReconcileResult log_and_summarize();
 
   const std::chrono::milliseconds probation_period_;

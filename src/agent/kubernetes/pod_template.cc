@@ -77,11 +77,11 @@ bool is_snapshot_name(const ResourceRef& object, std::string_view name) {
 }
 
 // One annotation for each object, so that several agents can restart one workload.
-std::string checksum_annotation(const ResourceRef& object) {
+std::string checksum_annotation_key(const ResourceRef& object) {
   return fmt::format("{}.config-center/{}", object.kind_name(), shorten_name(object));
 }
 
-bool uses_object(const json::value& workload, const ResourceRef& object) {
+bool workload_uses_object(const json::value& workload, const ResourceRef& object) {
   json::value spec = pod_spec(workload);
   return !find_references(spec, object).empty();
 }
@@ -100,13 +100,13 @@ bool mounts_with_sub_path(const json::value& workload, const ResourceRef& object
   return false;
 }
 
-std::optional<json::object> make_template_patch(const json::value& workload, std::span<const PodContent> contents) {
+std::optional<json::object> make_template_patch(const json::value& workload, std::span<const PodContentRef> contents) {
   const json::value before = pod_spec(workload);
   json::value spec = before;
   // The notes are annotations of the workload itself: the checksum with which its template has named the object.
   json::object annotations, workload_annotations;
-  for (const PodContent& content : contents) {
-    const std::string annotation = checksum_annotation(content.object);
+  for (const PodContentRef& content : contents) {
+    const std::string annotation = checksum_annotation_key(content.object);
     const std::string current_checksum = nested_string(workload, {"spec", "template", "metadata", "annotations", annotation});
     const bool is_recorded = nested_string(workload, {"metadata", "annotations", annotation}) == content.checksum;
     const std::string snapshot = snapshot_resource(content.object, content.checksum).name;

@@ -15,10 +15,10 @@ constexpr std::size_t kRandomValueBytes = 32;
 constexpr int kMaxSecretAttempts = 5;
 
 // Returns already_exists if the Secret was created or changed meanwhile.
-Result<std::vector<std::string>> try_add_keys(KubernetesClient& api, const ResourceRef& secret,
+Result<std::vector<std::string>> try_add_keys(KubernetesClient& client, const ResourceRef& secret,
                                                  const std::vector<std::string>& keys,
                                                  const std::map<std::string, std::string>& labels) {
-  const auto live = api.get(secret);
+  const auto live = client.get(secret);
   if (!live && live.error().code != Code::not_found) return fail(live.error());
   std::vector<std::string> added;
   json::object data, metadata;
@@ -34,17 +34,17 @@ Result<std::vector<std::string>> try_add_keys(KubernetesClient& api, const Resou
     metadata["labels"] = json::value_from(labels);
   }
   const json::object object{{"metadata", std::move(metadata)}, {"data", std::move(data)}};
-  TRYV(live ? api.patch(secret, object) : api.create(secret, object));
+  TRYV(live ? client.patch(secret, object) : client.create(secret, object));
   return added;
 }
 
 }  // namespace
 
-Result<std::vector<std::string>> ensure_random_keys(KubernetesClient& api, const std::string& secret_name,
+Result<std::vector<std::string>> ensure_random_keys(KubernetesClient& client, const std::string& secret_name,
                                                  const std::vector<std::string>& keys,
                                                  const std::map<std::string, std::string>& labels) {
   for (int attempt = 1;; ++attempt) {
-    auto added = try_add_keys(api, {.kind = ResourceKind::secret, .name = secret_name}, keys, labels);
+    auto added = try_add_keys(client, {.kind = ResourceKind::secret, .name = secret_name}, keys, labels);
     if (added || added.error().code != Code::already_exists || attempt == kMaxSecretAttempts) return added;
   }
 }

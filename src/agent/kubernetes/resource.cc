@@ -71,7 +71,7 @@ Result<> validate_data_key(std::string_view key) {
   return fail(errors::KubernetesKeyInvalid{.key = key});
 }
 
-Result<ResourceRef> parse_workload(std::string_view text) {
+Result<ResourceRef> parse_workload_ref(std::string_view text) {
   const std::size_t slash = text.find('/');
   for (const ResourceKind kind : kWorkloadKinds) {
     ResourceRef workload{.kind = kind, .name = std::string(text.substr(slash + 1))};

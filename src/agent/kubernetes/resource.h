@@ -30,6 +30,6 @@ using ObjectData = std::map<std::string, std::string>;
 Result<> validate_resource_name(std::string_view name);
 Result<> validate_data_key(std::string_view key);
 // Parses "deployment/shop", "statefulset/shop", "daemonset/shop" or "rollout/shop".
-Result<ResourceRef> parse_workload(std::string_view text);
+Result<ResourceRef> parse_workload_ref(std::string_view text);
 
 }  // namespace cc::agent

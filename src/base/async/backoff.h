@@ -16,7 +16,7 @@ class Backoff {
   // Returns early when a stop is requested.
   void wait(const std::stop_token& stop) {
     const auto half = next_delay_ / 2;
-    const std::chrono::milliseconds delay = half + half * random_() / decltype(random_)::max();
+    const std::chrono::milliseconds delay = half + half * rng_() / decltype(rng_)::max();
     next_delay_ = std::min(2 * next_delay_, kMaxDelay);
     interruptible_sleep(delay, stop);
   }
@@ -24,7 +24,7 @@ class Backoff {
  private:
   static constexpr std::chrono::milliseconds kInitialDelay{100}, kMaxDelay{2000};
   std::chrono::milliseconds next_delay_ = kInitialDelay;
-  std::minstd_rand random_{std::random_device()()};
+  std::minstd_rand rng_{std::random_device()()};
 };
 
 }  // namespace cc

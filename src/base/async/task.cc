@@ -32,36 +32,36 @@ std::string exception_message(const std::exception_ptr& exception) {
 }  // namespace
 
 TaskGroup::TaskGroup(asio::any_io_executor executor)
-    : executor_(executor), empty_(executor, asio::steady_timer::time_point::max()) {}
+    : executor_(executor), join_timer_(executor, asio::steady_timer::time_point::max()) {}
 
 TaskGroup::~TaskGroup() = default;
 
 void TaskGroup::spawn(std::string_view name, Task<> task) {
-  const auto signal = tasks_.emplace(tasks_.end());
+  const auto signal = cancel_signals_.emplace(cancel_signals_.end());
   asio::co_spawn(
       executor_, std::move(task),
       asio::bind_cancellation_slot(signal->slot(), [this, signal, name](const std::exception_ptr& exception) {
         const std::string reason = exception ? exception_message(exception) : "";
         if (!reason.empty()) kLog.error("a task ended with an exception", {{"task", name}, {"reason", reason}});
-        tasks_.erase(signal);
-        if (tasks_.empty()) empty_.cancel();
+        cancel_signals_.erase(signal);
+        if (cancel_signals_.empty()) join_timer_.cancel();
       }));
 }
 
 void TaskGroup::cancel() {
   // A cancelled task may end within emit(), and remove itself from the list.
-  for (auto it = tasks_.begin(); it != tasks_.end();)
+  for (auto it = cancel_signals_.begin(); it != cancel_signals_.end();)
     (it++)->emit(asio::cancellation_type::terminal);
 }
 
 Task<> TaskGroup::join() {
-  while (!tasks_.empty()) {
+  while (!cancel_signals_.empty()) {
     boost::system::error_code ignored;
-    co_await empty_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    co_await join_timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
   }
 }
 
-Task<> run_on(asio::any_io_executor executor, std::function<void()> work) {
+Task<> run_on_executor(asio::any_io_executor executor, std::function<void()> work) {
   // The handler `caller` owns the frame of this coroutine, so the references stay valid.
   co_await asio::async_initiate<const asio::use_awaitable_t<>, void()>(
       [&](auto caller) {

@@ -40,16 +40,16 @@ class TaskGroup {
   void spawn(std::string_view name, Task<> task);
   void cancel();
   Task<> join();
-  std::size_t size() const { return tasks_.size(); }
+  std::size_t size() const { return cancel_signals_.size(); }
 
  private:
   asio::any_io_executor executor_;
-  std::list<asio::cancellation_signal> tasks_;
-  asio::steady_timer empty_;  // cancelled whenever a task ends
+  std::list<asio::cancellation_signal> cancel_signals_;
+  asio::steady_timer join_timer_;  // cancelled whenever a task ends
 };
 
 // offload() without a result. It is no template, so that the handlers of Asio are compiled once, not for each caller.
-Task<> run_on(asio::any_io_executor executor, std::function<void()> work);
+Task<> run_on_executor(asio::any_io_executor executor, std::function<void()> work);
 
 // Runs `work` on `context`, a thread pool for blocking work (SQL, password hashing, files) or the io_context of another
 // I/O thread, and resumes on the caller's executor. `work` must not throw. A cancelled caller still waits until `work`
@@ -57,7 +57,7 @@ Task<> run_on(asio::any_io_executor executor, std::function<void()> work);
 template <class ExecutionContext, class Work>
 Task<std::invoke_result_t<Work&>> offload(ExecutionContext& context, Work work) {
   std::optional<std::invoke_result_t<Work&>> result;
-  co_await run_on(context.get_executor(), [&] { result.emplace(work()); });
+  co_await run_on_executor(context.get_executor(), [&] { result.emplace(work()); });
   co_return std::move(*result);
 }
 

@@ -29,8 +29,8 @@ const X509* get_certificate(const ssl_ctx_st* context) {
 // Why the certificate is not valid at that time; "" if it is valid.
 Result<> check_valid_at(const X509* certificate, Timestamp now) {
   const auto not_before = to_timestamp(X509_get0_notBefore(certificate)), not_after = to_timestamp(X509_get0_notAfter(certificate));
-  if (not_after && *not_after <= now) return fail(errors::NewCertificateExpired{.time = format_time(*not_after)});
-  if (not_before && *not_before > now) return fail(errors::NewCertificateNotYetValid{.time = format_time(*not_before)});
+  if (not_after && *not_after <= now) return fail(errors::NewCertificateExpired{.time = format_timestamp(*not_after)});
+  if (not_before && *not_before > now) return fail(errors::NewCertificateNotYetValid{.time = format_timestamp(*not_before)});
   return {};
 }
 

@@ -64,8 +64,8 @@ std::string write_pem(const Write& write) {
 }
 
 CertificateAndKey encode_pem(X509* certificate, EVP_PKEY* key) {
-  return {.certificate = write_pem([&](BIO* bio) { PEM_write_bio_X509(bio, certificate); }),
-          .key = write_pem([&](BIO* bio) { PEM_write_bio_PrivateKey(bio, key, nullptr, nullptr, 0, nullptr, nullptr); })};
+  return {.certificate_pem = write_pem([&](BIO* bio) { PEM_write_bio_X509(bio, certificate); }),
+          .key_pem = write_pem([&](BIO* bio) { PEM_write_bio_PrivateKey(bio, key, nullptr, nullptr, 0, nullptr, nullptr); })};
 }
 
 bool add_extension(X509* certificate, X509* issuer, int nid, const char* value) {
@@ -123,11 +123,11 @@ X509Ptr make_base_certificate(std::string_view name, EVP_PKEY* key, Timestamp no
 
 }  // namespace
 
-Result<CertificateAndKey> make_certificate_authority(std::string_view name, Timestamp now, std::chrono::days validity,
+Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now, std::chrono::days validity,
                                            std::string_view existing_key_pem) {
   const PrivateKeyPtr private_key = existing_key_pem.empty() ? PrivateKeyPtr(EVP_EC_gen("P-256")) : decode_private_key(existing_key_pem);
   if (!private_key) return openssl_error("create the CA key");
-  const X509Ptr certificate = make_base_certificate(name, private_key.get(), now, validity);
+  const X509Ptr certificate = make_base_certificate(common_name, private_key.get(), now, validity);
   X509* const x509 = certificate.get();
   X509_set_issuer_name(x509, X509_get_subject_name(x509));
   if (!add_extension(x509, x509, NID_basic_constraints, "critical,CA:TRUE,pathlen:0") ||
@@ -139,8 +139,8 @@ Result<CertificateAndKey> make_certificate_authority(std::string_view name, Time
 
 Result<CertificateAndKey> issue_certificate(const CertificateAndKey& authority, const std::vector<std::string>& names, Timestamp now,
                                   std::chrono::days validity, std::string_view organizational_unit) {
-  const X509Ptr issuer = decode_certificate(authority.certificate);
-  const PrivateKeyPtr signer = decode_private_key(authority.key), private_key(EVP_EC_gen("P-256"));
+  const X509Ptr issuer = decode_certificate(authority.certificate_pem);
+  const PrivateKeyPtr signer = decode_private_key(authority.key_pem), private_key(EVP_EC_gen("P-256"));
   if (!issuer || !signer || !private_key || names.empty()) return openssl_error("read the CA");
   const X509Ptr certificate = make_base_certificate(names.front(), private_key.get(), now, validity);
   X509* const x509 = certificate.get();
@@ -166,8 +166,8 @@ Result<CertificateInfo> parse_certificate(std::string_view pem) {
 }
 
 bool is_signed_by(const CertificateAndKey& certificate, std::string_view authority_pem) {
-  const X509Ptr leaf = decode_certificate(certificate.certificate), issuer = decode_certificate(authority_pem);
-  const PrivateKeyPtr key = decode_private_key(certificate.key);
+  const X509Ptr leaf = decode_certificate(certificate.certificate_pem), issuer = decode_certificate(authority_pem);
+  const PrivateKeyPtr key = decode_private_key(certificate.key_pem);
   if (!leaf || !issuer || !key) return false;
   const bool verified =
       X509_check_private_key(leaf.get(), key.get()) == 1 && X509_verify(leaf.get(), X509_get0_pubkey(issuer.get())) == 1;

@@ -18,13 +18,13 @@ namespace cc {
 inline constexpr const char* kInstalledCaFile = "/etc/ssl/config-center/ca.pem";
 
 struct CertificateAndKey {
-  std::string certificate, key;  // PEM
+  std::string certificate_pem, key_pem;  // PEM
 };
 
 // Makes a self-signed certificate. It is valid from an hour before `now`, since clocks differ. With the `existing_key_pem` of an
 // earlier authority of the same name, certificates signed by either are valid with both, so the authority can be
 // renewed without downtime.
-Result<CertificateAndKey> make_certificate_authority(std::string_view name, Timestamp now, std::chrono::days validity,
+Result<CertificateAndKey> make_certificate_authority(std::string_view common_name, Timestamp now, std::chrono::days validity,
                                            std::string_view existing_key_pem = "");
 
 // Signs a certificate for a host, as server and as client. `names`: host names and IP addresses, at least one.

@@ -44,14 +44,14 @@ TEST(CertificateAuthority, SignsCertificatesForNamesAndAddresses) {
   const CertificateAndKey authority = make_certificate_authority("shop", kToday, days(3650)).value();
   const std::vector<std::string> names{"app1", "10.0.0.21", "fd00::21", "app1.example.org"};
   const CertificateAndKey leaf = issue_certificate(authority, names, kToday, days(365)).value();
-  EXPECT_EQ(parse_certificate(leaf.certificate)->alt_names, names);
-  EXPECT_EQ(parse_certificate(leaf.certificate)->not_after, kToday + days(365));
-  EXPECT_TRUE(is_signed_by(leaf, authority.certificate));
+  EXPECT_EQ(parse_certificate(leaf.certificate_pem)->alt_names, names);
+  EXPECT_EQ(parse_certificate(leaf.certificate_pem)->not_after, kToday + days(365));
+  EXPECT_TRUE(is_signed_by(leaf, authority.certificate_pem));
   for (const std::string& name : names)
-    EXPECT_EQ(verdict(leaf.certificate, authority.certificate, name, kToday + days(1)), "ok") << name;
-  EXPECT_THAT(verdict(leaf.certificate, authority.certificate, "app2", kToday), testing::HasSubstr("hostname"));
-  EXPECT_THAT(verdict(leaf.certificate, authority.certificate, "10.0.0.22", kToday), testing::HasSubstr("IP address"));
-  EXPECT_THAT(verdict(leaf.certificate, authority.certificate, "app1", kToday + days(366)),
+    EXPECT_EQ(verdict(leaf.certificate_pem, authority.certificate_pem, name, kToday + days(1)), "ok") << name;
+  EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "app2", kToday), testing::HasSubstr("hostname"));
+  EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "10.0.0.22", kToday), testing::HasSubstr("IP address"));
+  EXPECT_THAT(verdict(leaf.certificate_pem, authority.certificate_pem, "app1", kToday + days(366)),
               testing::HasSubstr("expired"));
 }
 
@@ -59,24 +59,24 @@ TEST(CertificateAuthority, RejectsCertificatesOfAnotherAuthority) {
   const CertificateAndKey authority = make_certificate_authority("shop", kToday, days(3650)).value();
   const CertificateAndKey other = make_certificate_authority("shop", kToday, days(3650)).value();
   const CertificateAndKey leaf = issue_certificate(authority, {"app1"}, kToday, days(365)).value();
-  EXPECT_FALSE(is_signed_by(leaf, other.certificate));
-  EXPECT_FALSE(is_signed_by({.certificate = leaf.certificate, .key = other.key}, authority.certificate));
+  EXPECT_FALSE(is_signed_by(leaf, other.certificate_pem));
+  EXPECT_FALSE(is_signed_by({.certificate_pem = leaf.certificate_pem, .key_pem = other.key_pem}, authority.certificate_pem));
 }
 
 TEST(CertificateAuthority, KeepsItsKeyAtRenewalSoThatBothAreTrusted) {
   const CertificateAndKey before = make_certificate_authority("shop", kToday, days(365)).value();
-  const CertificateAndKey after = make_certificate_authority("shop", kToday + days(300), days(3650), before.key).value();
+  const CertificateAndKey after = make_certificate_authority("shop", kToday + days(300), days(3650), before.key_pem).value();
   const CertificateAndKey old_leaf = issue_certificate(before, {"app1"}, kToday, days(400)).value();
   const CertificateAndKey new_leaf = issue_certificate(after, {"app1"}, kToday + days(300), days(400)).value();
   const Timestamp between = kToday + days(310);
-  EXPECT_EQ(verdict(old_leaf.certificate, after.certificate, "app1", between), "ok");
-  EXPECT_EQ(verdict(new_leaf.certificate, before.certificate, "app1", between), "ok");
+  EXPECT_EQ(verdict(old_leaf.certificate_pem, after.certificate_pem, "app1", between), "ok");
+  EXPECT_EQ(verdict(new_leaf.certificate_pem, before.certificate_pem, "app1", between), "ok");
 }
 
 TEST(CertificateAuthority, EscapesNames) {
   const CertificateAndKey authority = make_certificate_authority("shop", kToday, days(3650)).value();
   const CertificateAndKey leaf = issue_certificate(authority, {"a,DNS:bank.example.org"}, kToday, days(1)).value();
-  EXPECT_THAT(parse_certificate(leaf.certificate)->alt_names, ElementsAre("a,DNS:bank.example.org"));
+  EXPECT_THAT(parse_certificate(leaf.certificate_pem)->alt_names, ElementsAre("a,DNS:bank.example.org"));
 }
 
 TEST(CertificateAuthority, RejectsTextWithoutACertificate) {

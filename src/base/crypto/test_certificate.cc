@@ -46,7 +46,7 @@ void TestCertificateAuthority::issue(const std::string& name, const std::string&
   EVP_PKEY_free(key);
 }
 
-X509* TestCertificateAuthority::make_certificate(const std::string& name, EVP_PKEY* key, EVP_PKEY* signer, X509* issuer,
+X509* TestCertificateAuthority::make_certificate(const std::string& name, EVP_PKEY* key, EVP_PKEY* signing_key, X509* issuer,
                           const std::string& alt_names, long validity_seconds, const std::string& organizational_unit) {
   X509* certificate = X509_new();
   X509_set_version(certificate, X509_VERSION_3);
@@ -65,7 +65,7 @@ X509* TestCertificateAuthority::make_certificate(const std::string& name, EVP_PK
   add_x509_extension(certificate, issuer == nullptr ? certificate : issuer, NID_basic_constraints,
          issuer == nullptr ? "critical,CA:TRUE" : "CA:FALSE");
   if (!alt_names.empty()) add_x509_extension(certificate, issuer, NID_subject_alt_name, alt_names);
-  X509_sign(certificate, signer, EVP_sha256());
+  X509_sign(certificate, signing_key, EVP_sha256());
   return certificate;
 }
 

@@ -26,7 +26,7 @@ class TestCertificateAuthority {
              const std::string& organizational_unit = "");
 
  private:
-  x509_st* make_certificate(const std::string& name, evp_pkey_st* key, evp_pkey_st* signer, x509_st* issuer,
+  x509_st* make_certificate(const std::string& name, evp_pkey_st* key, evp_pkey_st* signing_key, x509_st* issuer,
                 const std::string& alt_names, long validity_seconds, const std::string& organizational_unit);
 
   Path directory_;

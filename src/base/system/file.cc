@@ -92,7 +92,7 @@ int create_replacement_file(const Path& temp_path, const Path& path, const struc
 
 Result<std::string> read_file(const Path& path) {
   std::string content;
-  TRYV(read_chunks(path, [&](std::string_view chunk) { content += chunk; }));
+  TRYV(read_file_in_chunks(path, [&](std::string_view chunk) { content += chunk; }));
   return content;
 }
 
@@ -111,7 +111,7 @@ Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode)
   return length == 0 ? sync_directory(parent_directory(path)) : Result<>();
 }
 
-Result<> read_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
+Result<> read_file_in_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
                      const std::stop_token& stop) {
   TRY(FileReader file, FileReader::open(path));
   std::vector<char> chunk(64 * 1024);
@@ -240,11 +240,11 @@ Result<> write_output_file(const Path& path, std::string_view content, unsigned 
   return file.finish();
 }
 
-Result<> copy_file(const Path& from, const Path& to, unsigned mode, const std::stop_token& stop) {
-  TRY(FileWriter copy, FileWriter::create(to, mode));
+Result<> copy_file(const Path& source_path, const Path& target_path, unsigned mode, const std::stop_token& stop) {
+  TRY(FileWriter copy, FileWriter::create(target_path, mode));
   Result<> written;
-  TRYV(read_chunks(
-      from,
+  TRYV(read_file_in_chunks(
+      source_path,
       [&](std::string_view chunk) {
         if (written) written = copy.write(chunk);
       },
@@ -265,9 +265,9 @@ Result<> flush_dirty_pages(const Path& path) {
   return flush_dirty_pages(path, file.get());
 }
 
-Result<> move_file(const Path& from, const Path& to) {
-  if (::rename(from.c_str(), to.c_str()) != 0) return errno_error<errors::FileRenameFailed>(from, errno);
-  return sync_directory(parent_directory(to));
+Result<> move_file(const Path& source_path, const Path& target_path) {
+  if (::rename(source_path.c_str(), target_path.c_str()) != 0) return errno_error<errors::FileRenameFailed>(source_path, errno);
+  return sync_directory(parent_directory(target_path));
 }
 
 Result<> remove_tree(const Path& path) {
@@ -300,7 +300,7 @@ Result<std::uint64_t> free_disk_bytes(const Path& path) {
   return static_cast<std::uint64_t>(info.f_bavail) * info.f_frsize;
 }
 
-std::uint64_t directory_size(const Path& path) noexcept {
+std::uint64_t directory_size_bytes(const Path& path) noexcept {
   std::uint64_t total = 0;
   std::error_code error;
   std::filesystem::recursive_directory_iterator it(path, error);

@@ -25,10 +25,10 @@ Result<> write_file(const Path& path, std::string_view content, unsigned mode = 
 Result<> append_to_file(const Path& path, std::string_view bytes, unsigned mode);
 
 // For large files: calls `on_chunk` with one piece of the content after the other. unavailable once `stop` is requested.
-Result<> read_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
+Result<> read_file_in_chunks(const Path& path, const std::function<void(std::string_view chunk)>& on_chunk,
                      const std::stop_token& stop = {});
-// Synced; `to` must not exist, and does not exist after an error. unavailable once `stop` is requested.
-Result<> copy_file(const Path& from, const Path& to, unsigned mode = 0644, const std::stop_token& stop = {});
+// Synced; `target_path` must not exist, and does not exist after an error. unavailable once `stop` is requested.
+Result<> copy_file(const Path& source_path, const Path& target_path, unsigned mode = 0644, const std::stop_token& stop = {});
 
 // A file opened for reading. It stays readable when it is removed or replaced. Movable.
 class FileReader {
@@ -68,7 +68,7 @@ Result<> sync_file(const Path& path);
 // Starts writing the file's data to the disk, and waits for it. Call it after each part of a large file: one sync at
 // the end would block other writers for long. It does not make the data durable: see sync_file().
 Result<> flush_dirty_pages(const Path& path);
-Result<> move_file(const Path& from, const Path& to);  // within one file system; replaces `to`; synced
+Result<> move_file(const Path& source_path, const Path& target_path);  // within one file system; replaces `target_path`; synced
 
 // An output file that the user has named. A regular file is replaced atomically, as by write_file(), and keeps its mode
 // and owner; symbolic links are followed. A device, a pipe, a file of another owner or with several hard links is
@@ -99,7 +99,7 @@ Result<> remove_tree(const Path& path);
 Result<> make_directories(const Path& path, unsigned mode = 0755);
 Result<> sync_directory(const Path& path);
 Result<std::uint64_t> free_disk_bytes(const Path& path);       // bytes available to an unprivileged process
-std::uint64_t directory_size(const Path& path) noexcept;  // total size of the files in it; 0 if it does not exist
+std::uint64_t directory_size_bytes(const Path& path) noexcept;  // total size of the files in it; 0 if it does not exist
 
 // A new folder under $TMPDIR. The destructor removes it with its content. Movable.
 class TempDirectory {

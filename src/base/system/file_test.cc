@@ -45,7 +45,7 @@ TEST(File, IsReplacedAtomicallyWithTheGivenMode) {
   ASSERT_TRUE(write_file(file, "two", 0600));
   EXPECT_EQ(read_file(file).value(), "two");
   EXPECT_EQ(file_mode(file), 0600u);
-  EXPECT_EQ(directory_size(directory.path()), 3u);
+  EXPECT_EQ(directory_size_bytes(directory.path()), 3u);
   EXPECT_EQ(files_in(directory.path()), 1u) << "nothing is left beside it";
   const auto missing = read_file(directory.path() / "none");
   ASSERT_FALSE(missing);

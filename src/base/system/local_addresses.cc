@@ -62,7 +62,7 @@ std::string local_host_name() {
   return ::gethostname(name.data(), name.size() - 1) == 0 && name.front() != '\0' ? name.data() : "localhost";
 }
 
-LocalAddresses local_addresses() {
+LocalAddresses list_local_addresses() {
   LocalAddresses addresses;
   ifaddrs* first = nullptr;
   if (::getifaddrs(&first) != 0) return addresses;
@@ -86,11 +86,11 @@ Result<bool> is_local_address(const IpAddress& address) {
       errors::LocalAddressCheckFailed{.address = to_string(address), .cause = std::generic_category().message(error)});
 }
 
-std::vector<std::string> resolve_host(const std::string& name) {
+std::vector<std::string> resolve_host(const std::string& host_name) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* first = nullptr;
-  if (::getaddrinfo(name.c_str(), nullptr, &hints, &first) != 0) return {};
+  if (::getaddrinfo(host_name.c_str(), nullptr, &hints, &first) != 0) return {};
   std::vector<std::string> addresses;
   for (const addrinfo* entry = first; entry != nullptr; entry = entry->ai_next)
     addresses.push_back(format_sockaddr(entry->ai_addr));

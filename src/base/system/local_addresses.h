@@ -15,14 +15,14 @@ std::string local_host_name();  // "localhost" if it has none
 struct LocalAddresses {
   std::vector<std::string> loopback, non_loopback;
 };
-LocalAddresses local_addresses();
+LocalAddresses list_local_addresses();
 
-// Whether packets to this address stay on this machine at the moment. It sends nothing. Unlike local_addresses(), it
+// Whether packets to this address stay on this machine at the moment. It sends nothing. Unlike list_local_addresses(), it
 // works without netlink sockets, which the systemd unit of a node forbids. Returns unavailable if the kernel cannot be
 // asked.
 Result<bool> is_local_address(const IpAddress& address);
 
 // Resolves a name with the system's resolver; empty if it is unknown. Blocks, for seconds if DNS does not respond.
-std::vector<std::string> resolve_host(const std::string& name);
+std::vector<std::string> resolve_host(const std::string& host_name);
 
 }  // namespace cc

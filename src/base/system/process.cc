@@ -139,7 +139,7 @@ int wait_for_exit(pid_t child) {
 
 }  // namespace
 
-Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view input,
+Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view stdin_text,
                                   const Deadline& deadline, const EnvironmentVariables& variables) {
   TRY(Pipe in, Pipe::create_socket_pair());
   TRY(Pipe out, Pipe::create());
@@ -152,7 +152,7 @@ Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std
   set_nonblocking(out.read);
   set_nonblocking(err.read);
   ProcessResult result;
-  write_available(in.write, input);
+  write_available(in.write, stdin_text);
   while (out.read.is_open() || err.read.is_open()) {
     if (deadline.is_expired()) {
       ::kill(-child, SIGKILL);
@@ -166,7 +166,7 @@ Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std
     ::poll(ends.data(), ends.size(), static_cast<int>(std::min(kCancelPollInterval, deadline.remaining()).count()));
     if (ends[0].revents != 0) read_available(out.read, result.stdout_text);
     if (ends[1].revents != 0) read_available(err.read, result.stderr_text);
-    if (ends[2].revents != 0) write_available(in.write, input);
+    if (ends[2].revents != 0) write_available(in.write, stdin_text);
   }
   result.exit_code = wait_for_exit(child);
   return result;

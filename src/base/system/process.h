@@ -21,9 +21,9 @@ struct ProcessResult {
 using EnvironmentVariables = std::map<std::string, std::string>;
 
 // `arguments`: the program, by name or path, and its arguments; no shell is involved. Other users can see them: pass
-// secrets in `variables` or `input`. Blocks. not_found if there is no such program. timeout if it has not ended at
+// secrets in `variables` or `stdin_text`. Blocks. not_found if there is no such program. timeout if it has not ended at
 // the deadline; then it is killed with all its child processes.
-Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view input,
+Result<ProcessResult> run_process(const std::vector<std::string>& arguments, std::string_view stdin_text,
                                   const Deadline& deadline, const EnvironmentVariables& variables = {});
 
 }  // namespace cc

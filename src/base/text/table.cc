@@ -32,8 +32,8 @@ bool is_wide(char32_t c) {
 enum class EscapeMode { single_line, multiline, json };
 
 // Control characters, and invisible characters that change how text is displayed.
-bool is_invisible(char32_t c) {
-  return is_control(c) || c == 0x200E || c == 0x200F || (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
+bool needs_escaping(char32_t c) {
+  return is_control_char(c) || c == 0x200E || c == 0x200F || (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
 }
 
 std::string escape_code_point(char32_t c, EscapeMode mode) {
@@ -47,14 +47,14 @@ std::string escape_code_point(char32_t c, EscapeMode mode) {
 std::string escape_invisible(std::string_view text, EscapeMode mode) {
   std::string out;
   while (!text.empty()) {
-    const Utf8Char first = decode_first_char(text);
+    const Utf8Char first = decode_first_utf8_char(text);
     const char32_t c = first.code_point;
     const std::string_view character = text.substr(0, first.bytes_to_advance());
     text.remove_prefix(first.bytes_to_advance());
     const bool line_end = c == '\n' || c == '\t' || (c == '\r' && text.starts_with('\n'));
     if (first.byte_length == 0) {
       out += escape_code_point(static_cast<unsigned char>(character.front()), mode);
-    } else if (is_invisible(c) && !(mode != EscapeMode::single_line && line_end)) {
+    } else if (needs_escaping(c) && !(mode != EscapeMode::single_line && line_end)) {
       out += escape_code_point(c, mode);
     } else {
       out += character;
@@ -68,7 +68,7 @@ std::string truncate_to_width(std::string text, std::size_t width) {
   if (display_width(text) <= width) return text;
   std::size_t end = 0;
   while (end < text.size()) {
-    const std::size_t next = end + decode_first_char(std::string_view(text).substr(end)).bytes_to_advance();
+    const std::size_t next = end + decode_first_utf8_char(std::string_view(text).substr(end)).bytes_to_advance();
     if (display_width(std::string_view(text).substr(0, next)) + 1 > width) break;
     end = next;
   }
@@ -92,7 +92,7 @@ std::string escape_json_for_terminal(std::string_view json) {
 std::size_t display_width(std::string_view text) {
   std::size_t width = 0;
   while (!text.empty()) {
-    const Utf8Char first = decode_first_char(text);
+    const Utf8Char first = decode_first_utf8_char(text);
     const char32_t c = first.code_point;
     text.remove_prefix(first.bytes_to_advance());
     const bool combining = (c >= 0x300 && c <= 0x36F) || c == 0x200B || c == 0xFEFF;
@@ -101,16 +101,16 @@ std::size_t display_width(std::string_view text) {
   return width;
 }
 
-Table::Table(std::vector<std::string> header) : header_(std::move(header)) {}
+TextTable::TextTable(std::vector<std::string> header) : header_(std::move(header)) {}
 
-void Table::add_row(std::vector<std::string> row) {
+void TextTable::add_row(std::vector<std::string> row) {
   row.resize(header_.size());
   for (std::string& cell : row)
     cell = escape_for_terminal(cell);
   rows_.push_back(std::move(row));
 }
 
-std::vector<std::size_t> Table::column_widths() const {
+std::vector<std::size_t> TextTable::column_widths() const {
   std::vector<std::size_t> widths(header_.size());
   const auto measure = [&](const std::vector<std::string>& row) {
     for (std::size_t i = 0; i < row.size(); ++i)
@@ -121,7 +121,7 @@ std::vector<std::size_t> Table::column_widths() const {
   return widths;
 }
 
-void Table::remove_column(std::size_t column) {
+void TextTable::remove_column(std::size_t column) {
   const auto erase = [&](std::vector<std::string>& row) {
     row.erase(row.begin() + static_cast<std::ptrdiff_t>(column));
   };
@@ -129,9 +129,9 @@ void Table::remove_column(std::size_t column) {
   std::ranges::for_each(rows_, erase);
 }
 
-std::string Table::render(std::size_t max_width, const std::vector<std::string_view>& optional_columns) const {
+std::string TextTable::render(std::size_t max_width, const std::vector<std::string_view>& optional_columns) const {
   constexpr std::size_t kMinLastColumnWidth = 20;  // of the last column
-  Table fitted = *this;
+  TextTable fitted = *this;
   for (std::size_t i = header_.size(); i-- > 1 && !rows_.empty();)
     if (std::ranges::all_of(rows_, [i](const auto& row) { return row[i].empty(); })) fitted.remove_column(i);
   // The width of all columns except the last, with separators.
@@ -153,7 +153,7 @@ std::string Table::render(std::size_t max_width, const std::vector<std::string_v
   return fitted.render();
 }
 
-std::string Table::render() const {
+std::string TextTable::render() const {
   const std::vector<std::size_t> widths = this->column_widths();
   std::string out;
   const auto print = [&](const std::vector<std::string>& row) {

@@ -8,9 +8,9 @@
 
 namespace cc {
 
-class Table {
+class TextTable {
  public:
-  explicit Table(std::vector<std::string> header);
+  explicit TextTable(std::vector<std::string> header);
   void add_row(std::vector<std::string> row);  // as many cells as the header; escaped by escape_for_terminal()
   std::string render() const;             // aligned columns, two spaces between, no trailing blanks
   // Fits the table into `max_width` terminal cells. Removes empty columns, then the columns in `optional_columns`, in that order, and

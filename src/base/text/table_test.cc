@@ -6,14 +6,14 @@ namespace cc {
 namespace {
 
 TEST(Table, AlignsChineseTextByTerminalCells) {
-  Table table({"NAME", "OWNER"});
+  TextTable table({"NAME", "OWNER"});
   table.add_row({"配置", "a"});
   table.add_row({"plain", "b"});
   EXPECT_EQ(table.render(), "NAME   OWNER\n配置   a\nplain  b\n");
 }
 
 TEST(Table, WritesOneLinePerRowForAnyText) {
-  Table table({"COMMENT", "AUTHOR"});
+  TextTable table({"COMMENT", "AUTHOR"});
   table.add_row({"\x1b[31mred\x1b[0m\nFAKE line\r\a", "mallory"});
   EXPECT_EQ(table.render(),
             "COMMENT                              AUTHOR\n"
@@ -21,7 +21,7 @@ TEST(Table, WritesOneLinePerRowForAnyText) {
 }
 
 TEST(Table, FitsTheWidthOfTheTerminalIfPossible) {
-  Table table({"KEY", "SECRET", "MD5", "SIZE", "COMMENT"});
+  TextTable table({"KEY", "SECRET", "MD5", "SIZE", "COMMENT"});
   table.add_row({"dev/a", "", "0123456789", "1 B", "配置 and what it is for"});
   EXPECT_EQ(table.render(60, {"MD5", "SIZE"}),
             "KEY    MD5         SIZE  COMMENT\n"

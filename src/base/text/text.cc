@@ -108,7 +108,7 @@ std::string format_size(std::uint64_t bytes) {
              : fmt::format("{:.1f} {}", value, kUnits.at(unit));
 }
 
-std::string format_time(Timestamp time) {
+std::string format_timestamp(Timestamp time) {
   const auto days = std::chrono::floor<std::chrono::days>(time);
   const std::chrono::year_month_day date(days);
   const std::chrono::hh_mm_ss clock(time - days);
@@ -117,7 +117,7 @@ std::string format_time(Timestamp time) {
                      clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
 }
 
-Result<Timestamp> parse_time(std::string_view text) {
+Result<Timestamp> parse_timestamp(std::string_view text) {
   const auto invalid_time_error = [&] { return fail(errors::NotATime{.text = text}); };
   const auto digits = [&](std::size_t offset, std::size_t count) -> int {
     if (offset + count > text.size()) return -1;
@@ -172,7 +172,7 @@ std::size_t find_invalid_utf8(std::string_view text) noexcept {
       i += sizeof block;
       continue;
     }
-    const std::size_t size = decode_first_char(text.substr(i)).byte_length;
+    const std::size_t size = decode_first_utf8_char(text.substr(i)).byte_length;
     if (size == 0) return i;
     i += size;
   }
@@ -184,9 +184,9 @@ std::string escape_unprintable(std::string_view text, std::size_t max_bytes, std
   out.reserve(std::min(text.size(), max_bytes));
   for (std::size_t i = 0; i < text.size();) {
     const std::size_t before = out.size();
-    const Utf8Char first = decode_first_char(text.substr(i));
+    const Utf8Char first = decode_first_utf8_char(text.substr(i));
     const std::string_view character = text.substr(i, first.bytes_to_advance());
-    if (first.byte_length == 0 || is_control(first.code_point)) {
+    if (first.byte_length == 0 || is_control_char(first.code_point)) {
       for (const char c : character)
         out += fmt::format("\\x{:02X}", static_cast<unsigned char>(c));
     } else {

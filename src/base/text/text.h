@@ -21,8 +21,8 @@ Result<std::uint64_t> parse_size(std::string_view text);
 std::string format_size(std::uint64_t bytes);
 
 // RFC 3339 in UTC with milliseconds: "2026-01-02T03:04:05.678Z".
-std::string format_time(Timestamp time);
-Result<Timestamp> parse_time(std::string_view text);
+std::string format_timestamp(Timestamp time);
+Result<Timestamp> parse_timestamp(std::string_view text);
 
 // A decimal number without other characters. `field_name` names it in the error.
 Result<std::uint64_t> parse_uint(std::string_view text, std::string_view field_name);

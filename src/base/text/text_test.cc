@@ -29,12 +29,12 @@ TEST(Text, ParsesSizesWithOrWithoutAUnit) {
 }
 
 TEST(Text, WritesTimesInUtcWithMilliseconds) {
-  const Timestamp time = parse_time("2026-01-02T03:04:05.678Z").value();
-  EXPECT_EQ(format_time(time), "2026-01-02T03:04:05.678Z");
-  EXPECT_EQ(format_time(parse_time("2026-02-28").value()), "2026-02-28T00:00:00.000Z");
-  EXPECT_EQ(format_time(parse_time("2026-01-02T03:04:05.5Z").value()), "2026-01-02T03:04:05.500Z");
+  const Timestamp time = parse_timestamp("2026-01-02T03:04:05.678Z").value();
+  EXPECT_EQ(format_timestamp(time), "2026-01-02T03:04:05.678Z");
+  EXPECT_EQ(format_timestamp(parse_timestamp("2026-02-28").value()), "2026-02-28T00:00:00.000Z");
+  EXPECT_EQ(format_timestamp(parse_timestamp("2026-01-02T03:04:05.5Z").value()), "2026-01-02T03:04:05.500Z");
   for (const char* bad : {"", "2026-02-30", "2026-01-02 03:04:05Z", "2026-01-02T25:00:00Z", "2026-01-02T03:04:05"}) {
-    EXPECT_FALSE(parse_time(bad)) << bad;
+    EXPECT_FALSE(parse_timestamp(bad)) << bad;
   }
 }
 

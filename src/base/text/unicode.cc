@@ -69,7 +69,7 @@ std::string to_unicode_lower(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
-    const Utf8Char next = decode_first_char(text);
+    const Utf8Char next = decode_first_utf8_char(text);
     if (next.byte_length > 1) {
       append_utf8(out, static_cast<char32_t>(u_tolower(static_cast<UChar32>(next.code_point))));
     } else {

@@ -15,7 +15,7 @@ struct Utf8Char {
 
 // The first character of `text`, which must not be empty. Strict (RFC 3629): refuses overlong forms, surrogates and
 // characters above U+10FFFF.
-constexpr Utf8Char decode_first_char(std::string_view text) noexcept {
+constexpr Utf8Char decode_first_utf8_char(std::string_view text) noexcept {
   const auto byte_at = [&](std::size_t i) { return static_cast<char32_t>(static_cast<unsigned char>(text[i])); };
   const auto is_continuation = [&](std::size_t i) { return i < text.size() && (byte_at(i) & 0xC0) == 0x80; };
   const char32_t c = byte_at(0);
@@ -32,7 +32,7 @@ constexpr Utf8Char decode_first_char(std::string_view text) noexcept {
 }
 
 // U+0000 to U+001F, U+007F to U+009F.
-constexpr bool is_control(char32_t c) noexcept {
+constexpr bool is_control_char(char32_t c) noexcept {
   return c < 0x20 || (c >= 0x7F && c < 0xA0);
 }
 

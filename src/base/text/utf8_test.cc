@@ -6,7 +6,7 @@ namespace cc {
 namespace {
 
 void expect(std::string_view text, char32_t code, std::size_t bytes) {
-  const Utf8Char character = decode_first_char(text);
+  const Utf8Char character = decode_first_utf8_char(text);
   EXPECT_EQ(static_cast<unsigned>(character.code_point), static_cast<unsigned>(code)) << text;
   EXPECT_EQ(character.byte_length, bytes) << text;
   EXPECT_EQ(character.bytes_to_advance(), bytes == 0 ? 1 : bytes) << text;
@@ -34,9 +34,9 @@ TEST(Utf8, ReturnsNoLengthForInvalidBytes) {
 
 TEST(Utf8, RecognisesControlCharactersOfBothBlocks) {
   for (const char32_t c : {0x00, 0x1F, 0x7F, 0x80, 0x9F})
-    EXPECT_TRUE(is_control(c)) << static_cast<unsigned>(c);
+    EXPECT_TRUE(is_control_char(c)) << static_cast<unsigned>(c);
   for (const char32_t c : {0x20, 0x7E, 0xA0})
-    EXPECT_FALSE(is_control(c)) << static_cast<unsigned>(c);
+    EXPECT_FALSE(is_control_char(c)) << static_cast<unsigned>(c);
 }
 
 }  // namespace

@@ -100,7 +100,7 @@ Result<> list_access_keys(Session& session, const AccessKeyOptions& options) {
   if (!keys.empty() && !keys.front().missing_nodes.empty()) session.add_notice(format_incomplete_usage_warning(keys.front()));
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
-    Table table(translate_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
+    TextTable table(translate_headers({"ID", "NAME", "APPLICATIONS", "ENVIRONMENT", "ROLE", "SECRETS", "ADDRESSES", "STATE",
                          "EXPIRES", "LAST USED", "CREATED BY", "REPLACE", "DESCRIPTION", "WORKLOAD"}));
     for (const contract::AccessKeyResponse& key : keys)
       table.add_row(access_key_row(key, names));

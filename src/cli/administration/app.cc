@@ -70,7 +70,7 @@ Result<> show_application(Session& session, const std::string& name) {
 // The administrator of a team may not read a name that is still free. A refusal would be a record in the audit log.
 Result<bool> application_exists(Session& session, const contract::PutApplicationRequest& change) {
   if (!change.team) {
-    const auto existing = session.call_optional(contract::kReadApplication, {change.name});
+    const auto existing = session.call_if_found(contract::kReadApplication, {change.name});
     if (existing) return existing->has_value();
     if (existing.error().code != Code::permission_denied) return fail(existing.error());
     return fail(Code::permission_denied,
@@ -99,7 +99,7 @@ Result<> set_application(Session& session, const AppOptions& options) {
     return usage_error(tr("specify what to change: --team, --description, --reader or --anonymous-read"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
-    session.notices = tr(
+    session.notice_text = tr(
         "Clients without a credential get shared configs only if the shared application has --anonymous-read too.");
   return session.apply_change(contract::kPutApplication, change, tr("change the application \"{}\"", change.name),
                         tr("changed the application \"{}\"\n", change.name));

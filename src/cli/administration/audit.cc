@@ -28,8 +28,8 @@ struct AuditOptions {
 Result<AuditFilter> build_audit_filter(const AuditOptions& options) {
   TRY(const TimeRange period, parse_time_range(options.period, SystemClock().wall_time()));
   AuditFilter filter = options.filter;
-  filter.from = period.since;
-  filter.to = period.until;
+  filter.start_time = period.since;
+  filter.end_time = period.until;
   return filter;
 }
 
@@ -77,14 +77,14 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
   ExportLineCounter lines;
   Result<> written;
   http::ClientRequest request = api_client::make_request(contract::kReadAudit, {filter, {.limit = 0}});  // 0 is not sent
-  request.headers.emplace_back("Accept", contract::kAuditExportType);
+  request.headers.emplace_back("Accept", contract::kAuditExportMediaType);
   request.long_poll_timeout = std::chrono::minutes(10);
   const auto write = [&](std::string_view bytes) {
     lines.consume(bytes);
     written = to_stdout ? write_stdout(bytes) : file->write(bytes);
     return written.has_value();
   };
-  TRY(const http::ClientResponse response, session.stream(std::move(request), write));
+  TRY(const http::ClientResponse response, session.send_streaming(std::move(request), write));
   TRYV(std::move(written));
   if (response.status >= 400) return fail(session.to_error(response));
   TRYV(lines.check_complete());
@@ -99,14 +99,14 @@ Result<> export_records(Session& session, const AuditOptions& options, const Aud
 
 // The error of a refusal; of a change, what its action and target do not say.
 std::string format_audit_message(const AuditRecord& record) {
-  const boost::json::object details = parse_object_or_empty(record.after.empty() ? record.before : record.after);
+  const boost::json::object details = parse_json_object_or_empty(record.after_json.empty() ? record.before_json : record.after_json);
   const auto text = [&](std::string_view member) {
     const boost::json::value* const found = details.if_contains(member);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
   };
   std::vector<std::string> parts;
   if (!record.message.empty()) parts.push_back(record.message);
-  if (record.after.contains(R"("emergency":true)"))
+  if (record.after_json.contains(R"("emergency":true)"))
     parts.push_back(tr("EMERGENCY: {}", escape_unprintable(text("reason"))));
   if (!text("role").empty()) {
     std::string grant = "role=" + text("role");
@@ -137,7 +137,7 @@ Result<> run_audit(Session& session, const AuditOptions& options) {
           {"ID", "TIME", "ACTOR", "ADDRESS", "ACTION", "TARGET", "OUTCOME", "COUNT", "REVISION", "NODE", "MESSAGE"}),
       [](const AuditRecord& record) {
         return make_row(record.id, record.time, record.actor, record.client_ip, record.action, record.target,
-                     translate_term("outcome", record.outcome), record.count > 1 ? to_cell(record.count) : "", record.revision,
+                     translate_term("outcome", record.outcome), record.attempt_count > 1 ? to_cell(record.attempt_count) : "", record.revision,
                      record.node, format_audit_message(record));
       },
       tr("no audit records match"));
@@ -155,8 +155,8 @@ void add_audit_command(CLI::App& root, Session& session) {
       ->type_name("PREFIX");
   command->add_option("--outcome", options->filter.outcome, "done, or the error: permission_denied, ...")
       ->type_name("OUTCOME");
-  command->add_flag("--emergency", options->filter.emergency, "Only emergency publishes");
-  command->add_flag("--config-changes", options->filter.config_changes, "Only changes to configs and gray releases");
+  command->add_flag("--emergency", options->filter.emergencies_only, "Only emergency publishes");
+  command->add_flag("--config-changes", options->filter.config_changes_only, "Only changes to configs and gray releases");
   add_time_range_options(*command, options->period);
   command
       ->add_option("--export", options->export_file, "Write all matching records as JSON lines; - for standard output")

@@ -49,7 +49,7 @@ Result<std::vector<AuditRecord>> fetch_latest_records(Session& session, const Au
 // One member of the newest records.
 Result<std::vector<std::string>> fetch_recent_values(Session& session, const AuditFilter& filter,
                                                std::string AuditRecord::* member) {
-  TRY(const auto records, fetch_latest_records(session, filter, PageRequest::kMaxItems));
+  TRY(const auto records, fetch_latest_records(session, filter, PageRequest::kMaxLimit));
   std::vector<std::string> values;
   values.reserve(records.size());
   for (const AuditRecord& record : records)

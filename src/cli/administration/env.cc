@@ -22,15 +22,15 @@ namespace cc::cli {
 namespace {
 
 struct EnvOptions {
-  EnvironmentChange change;  // with the options that need no conversion
+  EnvironmentUpdate change;  // with the options that need no conversion
   bool production = false, no_production = false;
   std::vector<std::string> refuse_warnings, exempt;
   std::string copy_from;
   ChangeRuleOptions rules;
 };
 
-Result<EnvironmentChange> build_environment_change(const EnvOptions& options) {
-  EnvironmentChange change = options.change;
+Result<EnvironmentUpdate> build_environment_change(const EnvOptions& options) {
+  EnvironmentUpdate change = options.change;
   if (change.color == "none") change.color = "";
   if (options.production || options.no_production) change.production = options.production;
   if (!options.refuse_warnings.empty()) change.refuse_warnings = options.refuse_warnings;
@@ -41,13 +41,13 @@ Result<EnvironmentChange> build_environment_change(const EnvOptions& options) {
 }
 
 // Current and future freeze times, written as for --freeze.
-std::string format_freeze_times(const std::vector<Freeze>& freezes, Timestamp now) {
+std::string format_freeze_times(const std::vector<FreezeWindow>& freezes, Timestamp now) {
   std::vector<std::string> times;
-  for (const Freeze& freeze : freezes) {
+  for (const FreezeWindow& freeze : freezes) {
     if (freeze.weekly) {
-      times.push_back(to_string(*freeze.weekly) + " " + freeze.weekly->zone);
-    } else if (freeze.until > now) {
-      times.push_back(format_display_time(freeze.from) + "/" + format_display_time(freeze.until));
+      times.push_back(to_string(*freeze.weekly) + " " + freeze.weekly->time_zone);
+    } else if (freeze.ends_at > now) {
+      times.push_back(format_display_time(freeze.starts_at) + "/" + format_display_time(freeze.ends_at));
     }
   }
   return format_list(times);
@@ -59,7 +59,7 @@ Result<> list_environments(Session& session) {
       items,
       translate_headers({"NAME", "ORDER", "COLOR", "PRODUCTION", "APPROVALS", "REQUIRED STEPS", "FREEZE TIMES", "DESCRIPTION"}),
       [](const Environment& environment) {
-        return make_row(environment.name, to_cell_if_nonzero(environment.order), environment.color, environment.production, to_cell_if_nonzero(environment.approvals),
+        return make_row(environment.name, to_cell_if_nonzero(environment.sort_order), environment.color, environment.production, to_cell_if_nonzero(environment.approvals),
                      environment.steps ? to_string(*environment.steps) : std::string(),
                      format_freeze_times(environment.freezes, SystemClock().wall_time()), environment.description);
       },
@@ -81,7 +81,7 @@ std::string format_environment_copy(const contract::CopyEnvironmentResponse& cop
   return text + tr("warning: the copies keep the addresses and passwords from {}", from) + "\n";
 }
 
-Result<> copy_environment(Session& session, const std::string& from, const EnvironmentChange& created) {
+Result<> copy_environment(Session& session, const std::string& from, const EnvironmentUpdate& created) {
   const std::string action = tr("add the environment \"{}\" as a copy of {}", created.name, from);
   contract::CopyEnvironmentRequest request{.target = created, .source = from};
   if (session.dry_run || !session.assume_yes) {
@@ -104,19 +104,19 @@ Result<> copy_environment(Session& session, const std::string& from, const Envir
 
 Result<> add_environment(Session& session, const EnvOptions& options) {
   const std::string& name = options.change.name;
-  TRY(const auto existing, session.call_optional(contract::kReadEnvironment, {name}));
+  TRY(const auto existing, session.call_if_found(contract::kReadEnvironment, {name}));
   if (existing) {
     return fail(Code::already_exists,
                 tr("the environment \"{0}\" already exists; to change it: config-center env set {0}", name));
   }
-  TRY(const EnvironmentChange change, build_environment_change(options));
+  TRY(const EnvironmentUpdate change, build_environment_change(options));
   if (!options.copy_from.empty()) return copy_environment(session, options.copy_from, change);
   return session.apply_change(contract::kPutEnvironment, change, tr("add the environment \"{}\"", name),
                         tr("added the environment {}\n", name));
 }
 
 Result<> set_environment(Session& session, const EnvOptions& options) {
-  TRY(const EnvironmentChange change, build_environment_change(options));
+  TRY(const EnvironmentUpdate change, build_environment_change(options));
   if (contract::to_json(change).as_object().empty()) {
     return usage_error(
         tr("no changes: specify --description, --order, --color, --production, --refuse-warnings, --approvals, "
@@ -138,7 +138,7 @@ void add_environment_options(CLI::App& command, EnvOptions& options) {
   std::vector<std::string> colors(kEnvironmentColors.begin(), kEnvironmentColors.end());
   colors.emplace_back("none");
   command.add_option("--description", options.change.description, "Description of the environment")->type_name("TEXT");
-  command.add_option("--order", options.change.order, "Position in lists, starting at 1; 0: last")
+  command.add_option("--order", options.change.sort_order, "Position in lists, starting at 1; 0: last")
       ->type_name("N")
       ->check(in_range(0, 1'000'000));
   command.add_option("--color", options.change.color, fmt::format("In the console: {}", fmt::join(colors, ", ")))

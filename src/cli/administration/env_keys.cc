@@ -21,10 +21,10 @@ struct EnvKeysOptions {
 Result<> print_environment_keys(Session& session, const api_client::ParsedResponse<contract::EnvironmentKeysResponse>& keys) {
   return session.print(keys.json, [&] {
     const ApplicationNameFormatter names(session);
-    Table table(translate_headers({"APPLICATION", "KEY"}));
+    TextTable table(translate_headers({"APPLICATION", "KEY"}));
     for (const std::string& pattern : keys.patterns)
       table.add_row({tr("(all)"), pattern});
-    for (const EnvironmentKeys& entry : keys.applications) {
+    for (const EnvironmentKeyPatterns& entry : keys.applications) {
       for (const std::string& pattern : entry.patterns)
         table.add_row({names.display_name(entry.application), pattern});
     }
@@ -56,7 +56,7 @@ Result<> put_environment_keys(Session& session, const EnvKeysOptions& options,
 Result<std::vector<std::string>> fetch_patterns(Session& session, const EnvKeysOptions& options) {
   TRY(const auto keys, session.call(contract::kReadEnvironmentKeys));
   if (options.application.empty()) return keys.patterns;
-  const auto it = std::ranges::find(keys.applications, options.application, &EnvironmentKeys::application);
+  const auto it = std::ranges::find(keys.applications, options.application, &EnvironmentKeyPatterns::application);
   return it != keys.applications.end() ? it->patterns : std::vector<std::string>();
 }
 

@@ -54,7 +54,7 @@ Result<> run_login(Session& session, const LoginOptions& options) {
   TRY(const std::string url, session.current_server_url());
   TRY(const TlsFiles files, session.tls_files());
   // First of all, because asking for a password is useless if the token cannot be saved.
-  TRYV(session.credentials().load());
+  TRYV(session.credential_store().load());
   TRY(const http::ClientRequest request, build_login_request(session, url, options));
   // Without the saved token, which may have expired.
   TRY(const http::ClientResponse response, session.send_with_token("", request));
@@ -64,14 +64,14 @@ Result<> run_login(Session& session, const LoginOptions& options) {
     return fail(Code::corruption,
                 tr("the response from {} contains no token; is it a config-center server?", url));
   }
-  const std::string expires = format_time(issued->expires_at);
+  const std::string expires = format_timestamp(issued->expires_at);
   TRY(const std::string responding_url, session.current_server_url());
-  TRY(SavedCredentials saved, session.credentials().load());
+  TRY(SavedCredentials saved, session.credential_store().load());
   const std::string username = escape_unprintable(issued->user);
   saved.current_server = responding_url;
-  saved.servers[responding_url] = {
+  saved.by_server[responding_url] = {
       .username = username, .token = issued->token, .expires_at = expires, .tls = with_absolute_paths(files)};
-  TRYV(session.credentials().save(saved));
+  TRYV(session.credential_store().save(saved));
   session.warn_if_login_overridden();
   return session.print({{"server", responding_url}, {"username", username}, {"expires_at", expires}}, [&] {
     return tr("logged in to {} as {} until {}\n", responding_url, username, format_display_time(expires));

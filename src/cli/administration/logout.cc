@@ -13,16 +13,16 @@ namespace {
 
 Result<> run_logout(Session& session) {
   TRY(const std::vector<std::string> servers, session.server_urls());
-  TRY(SavedCredentials saved, session.credentials().load());
-  const auto known = std::ranges::find_if(servers, [&](const auto& server) { return saved.servers.contains(server); });
+  TRY(SavedCredentials saved, session.credential_store().load());
+  const auto known = std::ranges::find_if(servers, [&](const auto& server) { return saved.by_server.contains(server); });
   if (known == servers.end()) return fail(Code::not_found, tr("not logged in to {}", servers.front()));
   const std::string& url = *known;
-  const auto found = saved.servers.find(url);
+  const auto found = saved.by_server.find(url);
 
   const auto response = session.send_with_token(found->second.token, api_client::make_request(contract::kLogOut, {}));
-  saved.servers.erase(found);
+  saved.by_server.erase(found);
   if (saved.current_server == url) saved.current_server.clear();
-  TRYV(session.credentials().save(saved));
+  TRYV(session.credential_store().save(saved));
 
   // 401: the token had expired, or was already revoked.
   if (response && (response->status < 400 || response->status == 401)) {

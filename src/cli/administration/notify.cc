@@ -71,14 +71,14 @@ std::string format_events(const contract::SubscriptionResponse& subscription) {
 // "yes", or the time since which the receiver has not accepted notifications.
 std::string format_receiver_status(const contract::SubscriptionResponse& subscription) {
   if (subscription.paused) return translate_term("dependent", "paused");
-  return subscription.failure ? tr("failing since {}", format_display_time(subscription.failure->since))
+  return subscription.failure ? tr("failing since {}", format_display_time(subscription.failure->first_failed_at))
                               : tr("healthy");
 }
 
 Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
   TRY(const auto items, session.list_all(contract::kListSubscriptions, {}, options.page));
   return session.print(items.json, [&] {
-    Table table(translate_headers({"NAME", "PLACE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
+    TextTable table(translate_headers({"NAME", "PLACE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
     for (const contract::SubscriptionResponse& subscription : items)
       table.add_row({subscription.name, format_subscription_scope(subscription), subscription.receiver_type, subscription.address, format_receiver_status(subscription), format_events(subscription)});
     return items.empty() ? tr("no subscriptions; add one with: config-center notify add NAME\n")
@@ -107,7 +107,7 @@ Result<> add_subscription(Session& session, const NotifyOptions& options) {
   if (!change.address)
     return usage_error(tr(
         "specify the address of the receiver with --address, or with --address-file if it contains a token"));
-  TRY(const auto existing, session.call_optional(contract::kReadSubscription, {options.name}));
+  TRY(const auto existing, session.call_if_found(contract::kReadSubscription, {options.name}));
   if (existing) {
     return fail(Code::already_exists,
                 tr("the subscription \"{0}\" already exists; to change it: config-center notify set {0}",
@@ -160,10 +160,10 @@ Result<> list_deliveries(Session& session, const NotifyOptions& options) {
   }
   TRY(const auto items, session.list_all(contract::kListDeliveries, filter, options.page));
   return session.print(items.json, [&] {
-    Table table(translate_headers({"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "RESPONSE"}));
-    for (const Delivery& delivery : items)
+    TextTable table(translate_headers({"ID", "TIME", "EVENT", "TARGET", "CHANGES", "STATE", "ATTEMPTS", "STATUS", "MS", "RESPONSE"}));
+    for (const NotificationDelivery& delivery : items)
       table.add_row(make_row(delivery.first_audit_id, delivery.time, delivery.action, delivery.target, delivery.change_count,
-                      translate_term("delivery", std::string(to_string(delivery.state))), delivery.attempts, delivery.status,
+                      translate_term("delivery", std::string(to_string(delivery.state))), delivery.attempt_count, delivery.status_code,
                       delivery.duration.count(), delivery.response));
     return items.empty() ? tr("no messages yet\n") : render_table(table);
   });

@@ -25,7 +25,7 @@ void add_password_options(CLI::App& command, PasswordSource& source) {
       ->excludes(input);
 }
 
-Result<std::string> read_password(const PasswordSource& source, std::string_view prompt, bool confirm) {
+Result<std::string> read_password(const PasswordSource& source, std::string_view prompt, bool require_confirmation) {
   if (source.from_stdin) {
     TRY(std::string text, read_stdin());
     return strip_trailing_newline(std::move(text));
@@ -38,7 +38,7 @@ Result<std::string> read_password(const PasswordSource& source, std::string_view
   if (!first) {
     return usage_error(tr("no terminal to ask for the password; use --password-stdin or --password-file"));
   }
-  if (confirm) {
+  if (require_confirmation) {
     TRY(const std::string second, prompt_line(tr("Confirm password: "), true));
     if (second != *first)
       return fail(Code::invalid_argument, tr("the passwords do not match; nothing was changed"));

@@ -17,19 +17,19 @@
 namespace cc::cli {
 namespace {
 
-Result<StepsChange> build_steps_change(const ChangeRuleOptions& options) {
-  if (options.steps == std::vector<std::string>{"none"}) return StepsChange{};
-  TRY(const contract::StepPlan plan, parse_step_plan(options.steps, options.step_interval));
+Result<RequiredStepsUpdate> build_steps_change(const ChangeRuleOptions& options) {
+  if (options.rollout_steps == std::vector<std::string>{"none"}) return RequiredStepsUpdate{};
+  TRY(const contract::StepPlan plan, parse_step_plan(options.rollout_steps, options.step_interval));
   auto steps = contract::to_gray_steps(plan);
   if (!steps) return usage_error(std::move(steps).error());
-  return StepsChange{.value = RequiredSteps::from_gray_steps(*steps)};
+  return RequiredStepsUpdate{.value = RequiredRolloutSteps::from_gray_steps(*steps)};
 }
 
 }  // namespace
 
 void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
   command
-      .add_option("--approvals", options.approvals,
+      .add_option("--approvals", options.required_approvals,
                   "Number of approvals that a change needs before it is published; 0: no review")
       ->type_name("N")
       ->check(in_range(0, 10));
@@ -41,7 +41,7 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options) {
       ->allow_extra_args(false);
   command
       .add_option(
-          "--steps", options.steps,
+          "--steps", options.rollout_steps,
           "Roll out each change in steps: default, none, or a number of instances and percentages: 1,10%,50%,100%")
       ->type_name("STEP,...")
       ->delimiter(',');
@@ -55,19 +55,19 @@ void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options) {
                    "Remove existing freeze times, keeping only those in this command");
 }
 
-Result<EnvironmentChange> apply_rule_options(EnvironmentChange change, const ChangeRuleOptions& options) {
-  change.approvals = options.approvals;
-  if (!options.steps.empty()) {
+Result<EnvironmentUpdate> apply_rule_options(EnvironmentUpdate change, const ChangeRuleOptions& options) {
+  change.approvals = options.required_approvals;
+  if (!options.rollout_steps.empty()) {
     TRY(change.steps, build_steps_change(options));
   }
-  std::vector<Freeze>& freezes = options.clear_freezes ? change.freezes.emplace() : change.added_freezes;
+  std::vector<FreezeWindow>& freezes = options.clear_freezes ? change.freezes.emplace() : change.added_freezes;
   for (const std::string& spec : options.freezes) {
     TRY(freezes.emplace_back(), parse_freeze(spec, SystemClock().wall_time()));
   }
   return change;
 }
 
-Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentChange& change) {
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& change) {
   const Environment after{.refuse_warnings = change.refuse_warnings.value_or(before.refuse_warnings),
                           .approvals = static_cast<std::uint32_t>(change.approvals.value_or(before.approvals)),
                           .freezes = change.freezes.value_or(before.freezes),

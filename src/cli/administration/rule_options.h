@@ -18,8 +18,8 @@ namespace cc::cli {
 class Session;
 
 struct ChangeRuleOptions {
-  std::optional<std::uint64_t> approvals;
-  std::vector<std::string> freezes, steps;
+  std::optional<std::uint64_t> required_approvals;
+  std::vector<std::string> freezes, rollout_steps;
   std::string step_interval;
   bool clear_freezes = false;
 };
@@ -29,9 +29,9 @@ void add_rule_options(CLI::App& command, ChangeRuleOptions& options);
 void add_no_freezes_flag(CLI::App& command, ChangeRuleOptions& options);
 
 // `change` with the rules that were given.
-Result<EnvironmentChange> apply_rule_options(EnvironmentChange change, const ChangeRuleOptions& options);
+Result<EnvironmentUpdate> apply_rule_options(EnvironmentUpdate change, const ChangeRuleOptions& options);
 
 // Asks only a person: scripts that set rules state them on purpose.
-Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentChange& change);
+Result<> confirm_if_rules_weakened(Session& session, const Environment& before, const EnvironmentUpdate& change);
 
 }  // namespace cc::cli

@@ -66,7 +66,7 @@ std::string format_sso_failure(std::string_view error_code) {
 }
 
 Task<http::Response> handle_sso_callback(const http::Request& request, std::optional<Result<std::string>>& received) {
-  const std::optional<std::string> code = request.query("code"), error_code = request.query("error");
+  const std::optional<std::string> code = request.query_param("code"), error_code = request.query_param("error");
   if (!code && !error_code) co_return http::Response(404);
   const std::string text =
       code ? tr("Close this tab, and return to the terminal.") : format_sso_failure(error_code.value_or(""));
@@ -131,7 +131,7 @@ Result<http::ClientRequest> run_sso_flow(Session& session, const contract::SsoPr
   TRY(const std::string server, session.current_server_url());
   if (!provider.url.empty()) TRYV(require_same_server(server, provider.url));
   const std::string verifier = to_base64url(random_bytes(32));
-  const std::string link = fmt::format("{}/v1/sso/login?challenge={}", server, identity::code_challenge(verifier));
+  const std::string link = fmt::format("{}/v1/sso/login?challenge={}", server, identity::compute_code_challenge(verifier));
   TRY(const std::string code,
       use_device_code || browser_program().empty() ? prompt_for_code(link) : receive_code_from_browser(link));
   const auto claimed = identity::parse_login_code(code);

@@ -40,9 +40,9 @@ std::string format_team_members(const Team& team) {
     names.push_back(admin ? tr("{} (admin)", name) : name);
   };
   for (const TeamMember& member : team.members)
-    add(member.name, member.admin);
+    add(member.name, member.is_admin);
   for (const TeamMember& member : team.groups)
-    add(tr("group {}", member.name), member.admin);
+    add(tr("group {}", member.name), member.is_admin);
   return format_list(names);
 }
 
@@ -63,7 +63,7 @@ Result<> show_team(Session& session, const TeamOptions& options) {
 
 Result<> create_team(Session& session, const TeamOptions& options) {
   const std::string& name = options.name;
-  TRY(const auto existing, session.call_optional(contract::kReadTeam, {name}));
+  TRY(const auto existing, session.call_if_found(contract::kReadTeam, {name}));
   if (existing) return fail(Code::already_exists, tr("the team \"{}\" already exists", name));
   return session.apply_change(
       contract::kPutTeam, {.team = {name}, .description = options.description}, tr("add the team \"{}\"", name),
@@ -148,7 +148,7 @@ Result<> change_team_grants(Session& session, const TeamOptions& options, bool r
 }
 
 Result<> set_team_rules(Session& session, const TeamOptions& options) {
-  TRY(const EnvironmentChange rules, apply_rule_options({.name = options.environment}, options.rules));
+  TRY(const EnvironmentUpdate rules, apply_rule_options({.name = options.environment}, options.rules));
   if (contract::to_json(rules).as_object().empty())
     return usage_error(tr("no changes: specify --approvals, --freeze, --no-freezes or --steps"));
   TRY(const auto team, session.call(contract::kReadTeam, {options.name}));

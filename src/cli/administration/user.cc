@@ -50,7 +50,7 @@ Result<> list_users(Session& session, const UserOptions& options) {
   TRY(const auto users, session.list_all(contract::kListUsers, {}, options.page));
   return session.print(users.json, [&] {
     const ApplicationNameFormatter names(session);
-    Table table(translate_headers({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
+    TextTable table(translate_headers({"NAME", "DISPLAY NAME", "STATE", "FAILED LOGINS", "GRANTS", "CREATED"}));
     for (const contract::UserResponse& user : users)
       table.add_row(make_row(user.name, user.display_name, format_user_state(user), user.failed_logins,
                       format_grants_and_teams(user, names), format_display_time(user.created_at)));
@@ -64,7 +64,7 @@ Result<> show_user(Session& session, const UserOptions& options) {
 }
 
 Result<> create_user(Session& session, const UserOptions& options) {
-  TRY(const auto existing, session.call_optional(contract::kReadUser, {options.name}));
+  TRY(const auto existing, session.call_if_found(contract::kReadUser, {options.name}));
   if (existing) return fail(Code::already_exists, tr("the user \"{}\" already exists", options.name));
   std::string password = random_password(kGeneratedPasswordLength);
   const bool has_password = options.password.from_stdin || !options.password.file.empty();
@@ -157,7 +157,7 @@ Result<> remove_user(Session& session, const UserOptions& options) {
 
 Result<> change_grants(Session& session, const UserOptions& options, bool revoke) {
   TRY(const Role role, parse_role(options.role));
-  const contract::GrantRequest request{{options.name}, {role, options.scope}};
+  const contract::UserGrantRequest request{{options.name}, {role, options.scope}};
   const auto& operation = revoke ? contract::kRevokeRole : contract::kGrantRole;
   const std::string action = revoke ? tr("revoke {} from {}", options.role, options.name)
                                  : tr("grant {} to {}", options.role, options.name);

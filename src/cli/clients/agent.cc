@@ -35,7 +35,7 @@ struct FileAgentOptions {
 Result<agent::FileSettings> common_file_settings(const FileAgentOptions& options) {
   agent::FileSettings file;
   if (!options.mode.empty()) {
-    TRY(file.permissions.mode, agent::parse_mode(options.mode));
+    TRY(file.permissions.mode, agent::parse_file_mode(options.mode));
   }
   if (!options.check.empty()) file.check_action.command = agent::shell_command(options.check);
   if (!options.command.empty()) file.on_change.command = agent::shell_command(options.command);
@@ -99,7 +99,7 @@ Result<PreparedAgent> prepare_agent(Session& session, const FileAgentOptions& op
   apply_default(session.tls_option.ca_file, "CONFIG_CENTER_CA_FILE", settings.ca_file);
   apply_default(session.tls_option.cert_file, "CONFIG_CENTER_CERT_FILE", settings.cert_file);
   apply_default(session.tls_option.key_file, "CONFIG_CENTER_CERT_KEY_FILE", settings.key_file);
-  TRY(agent::ServerPoolOptions servers, make_server_options(session, shared, settings.start_timeout));
+  TRY(agent::ServerPoolOptions servers, make_server_pool_options(session, shared, settings.start_timeout));
   agent::DiskCache cache = make_config_cache(shared, servers, settings.all_selectors());
   return PreparedAgent{.settings = std::move(settings), .servers = std::move(servers), .cache = std::move(cache)};
 }

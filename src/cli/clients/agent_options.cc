@@ -27,7 +27,7 @@ Path default_cache_dir() {
 // The host name says more than an address, and stays the same behind a proxy. Rules for addresses still match.
 std::vector<std::pair<std::string, std::string>> headers_with_host_name() {
   constexpr std::string_view kNameHeader = "X-Config-Instance";
-  auto headers = http::instance_headers();
+  auto headers = http::instance_headers_from_env();
   const bool has_name = std::ranges::any_of(headers, [&](const auto& header) { return header.first == kNameHeader; });
   const std::string host = local_host_name();
   if (!has_name && host != "localhost" && !host.starts_with("localhost.")) headers.emplace_back(kNameHeader, host);
@@ -58,7 +58,7 @@ void add_agent_options(CLI::App& command, AgentOptions& options) {
       ->type_name("FORM");
 }
 
-Result<agent::ServerPoolOptions> make_server_options(Session& session, const AgentOptions& options,
+Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, const AgentOptions& options,
                                             std::chrono::milliseconds timeout) {
   TRY(std::vector<std::string> urls, session.server_urls());
   TRY(const TlsFiles tls, session.tls_files());

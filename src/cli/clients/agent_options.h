@@ -20,7 +20,7 @@ void add_agent_options(CLI::App& command, AgentOptions& options);
 
 // Builds the server options of the session. `token_file` has priority over CONFIG_CENTER_TOKEN and logins. The timeout
 // of single requests is derived from `timeout`, the maximum waiting time of the caller.
-Result<agent::ServerPoolOptions> make_server_options(Session& session, const AgentOptions& options,
+Result<agent::ServerPoolOptions> make_server_pool_options(Session& session, const AgentOptions& options,
                                             std::chrono::milliseconds timeout);
 agent::DiskCache make_config_cache(const AgentOptions& options, const agent::ServerPoolOptions& servers,
                           const std::vector<std::string>& addresses);

@@ -86,7 +86,7 @@ void report_refusal_reasons(Session& session, const std::vector<contract::Instan
 
 Result<> list_instances(Session& session, const InstancesOptions& options) {
   TRY(contract::InstanceFilter filter, parse_instance_filter(options.scope));
-  filter.page.limit = PageRequest::kMaxItems;
+  filter.page.limit = PageRequest::kMaxLimit;
   api_client::ParsedResponse<std::vector<contract::Instance>> rows{{}, boost::json::array()};
   // An instance has a row for each of its configs.
   std::set<std::string> all_instances, behind;
@@ -100,7 +100,7 @@ Result<> list_instances(Session& session, const InstancesOptions& options) {
       const std::string& application = page.items[i].application;
       const std::string identity =
           (page.items[i].name.empty() ? page.items[i].ip : page.items[i].name) + '\n' + application;
-      if (filter.address && !application.empty() && application != split_address(page.items[i].address).application)
+      if (filter.address && !application.empty() && application != split_config_address(page.items[i].address).application)
         ++foreign_reader_counts[application];
       states.add(page.items[i].state);
       all_instances.insert(identity);

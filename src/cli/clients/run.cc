@@ -37,14 +37,14 @@ Result<int> run_with_configs(Session& session, RunOptions& options) {
   agent::ProgramSettings& program = options.program;
   for (const std::string& name : program.selectors)
     if (auto valid = agent::validate_selector(name); !valid) return usage_error(std::move(valid).error());
-  if (options.restart) program.on_change = agent::ChangeMode::restart;
-  if (!options.signal.empty()) program.on_change = agent::ChangeMode::signal;
+  if (options.restart) program.change_mode = agent::ChangeMode::restart;
+  if (!options.signal.empty()) program.change_mode = agent::ChangeMode::signal;
   TRYV(parse_signal_option(options.signal, program.change_signal));
   TRYV(parse_signal_option(options.stop_signal, program.stop_signal));
   TRYV(parse_duration_into(options.stop_timeout, program.stop_timeout));
   TRYV(parse_duration_into(options.splay, program.splay));
   TRYV(apply_agent_options(options.agent, program.start_timeout));
-  TRY(agent::ServerPoolOptions pool_options, make_server_options(session, options.agent, program.start_timeout));
+  TRY(agent::ServerPoolOptions pool_options, make_server_pool_options(session, options.agent, program.start_timeout));
   const agent::DiskCache cache = make_config_cache(options.agent, pool_options, program.selectors);
   agent::ServerPool servers(std::move(pool_options));
   return agent::run_program(program, servers, cache);
@@ -76,7 +76,7 @@ void add_run_command(CLI::App& root, Session& session) {
       ->type_name("STYLE");
   command->add_flag("--keep-placeholders", options->program.key_options.keep_placeholders,
                     "Leave placeholders for the program to resolve; default: resolve them as Spring Boot does");
-  command->add_flag("--override", options->program.override_existing,
+  command->add_flag("--override", options->program.override_existing_env,
                     "Replace variables that are already set; default: keep them");
   command
       ->add_option("--profile", options->program.profiles,

@@ -91,9 +91,9 @@ class ConfigWatcher {
     }
     TRYV(validate_environments());
     if (!options_.command.empty()) {
-      TRY(agent::ServerPoolOptions servers, make_server_options(session_, {}, {}));
+      TRY(agent::ServerPoolOptions servers, make_server_pool_options(session_, {}, {}));
       // The server must take the reports for those of the instance that reads.
-      servers.instance_headers = http::instance_headers();
+      servers.instance_headers = http::instance_headers_from_env();
       reporter_.emplace(std::move(servers));
     }
     TRY(api_client::ChangeBatch batch, with_retry([&] { return api_client::read_snapshot(sender(), items_, {}); }));

@@ -33,16 +33,16 @@ std::string release_cell(std::optional<ReleaseNumber> release_number) {
 }
 
 // One line for each key that differs, or one for the config if it has no keys.
-void add_comparison_rows(Table& table, const contract::ConfigDiff& config) {
+void add_comparison_rows(TextTable& table, const contract::ConfigDiff& config) {
   using contract::DiffKind;
-  if (config.kind == DiffKind::keys) {
+  if (config.kind == DiffKind::keys_changed) {
     for (const contract::KeyDiff& key : config.keys) {
       const auto [left, right] = format_compared_values(key.left, key.right);
       table.add_row({config.name, format_compared_key(key), left, right});
     }
     return;
   }
-  const std::string summary = config.kind == DiffKind::text     ? tr("(same keys, different text)")
+  const std::string summary = config.kind == DiffKind::text_changed     ? tr("(same keys, different text)")
                            : config.kind == DiffKind::hidden ? tr("(secret, not compared)")
                            : config.kind == DiffKind::other  ? tr("(different text)")
                                                                      : "";
@@ -72,7 +72,7 @@ Result<std::optional<std::string>> compute_text_diff(Session& session, const Dif
   TRY(const auto old_text, fetch_side_content(session, left, config.left_release));
   TRY(const auto new_text, fetch_side_content(session, right, config.right_release));
   if (!old_text || !new_text) return std::nullopt;
-  return unified_diff(*old_text, *new_text, format_side_title(left, config.left_release), format_side_title(right, config.right_release));
+  return format_unified_diff(*old_text, *new_text, format_side_title(left, config.left_release), format_side_title(right, config.right_release));
 }
 
 // Adds "diff" to the JSON of each config, and returns all as text.
@@ -82,7 +82,7 @@ Result<std::string> add_diffs(Session& session, const DiffOptions& options,
   for (std::size_t index = 0; const contract::ConfigDiff& config : comparison.configs) {
     TRY(const auto diff, compute_text_diff(session, options, config));
     comparison.json.at("configs").at(index++).as_object()["diff"] = contract::to_json(diff);
-    text += diff ? render_diff(*diff) : secret_diff_placeholder(config.name.empty() ? options.left : config.name);
+    text += diff ? render_diff_for_terminal(*diff) : secret_diff_placeholder(config.name.empty() ? options.left : config.name);
   }
   return text;
 }
@@ -103,7 +103,7 @@ Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(Se
     return api_client::parse_response(contract::kCompare, response);
   };
   if (request.left.scope.contains('/')) return read_page();
-  request.limit = PageRequest::kMaxItems;
+  request.limit = PageRequest::kMaxLimit;
   auto result = read_page();
   if (!result || result->next.empty()) return result;
   for (CountdownProgressBar progress(tr("comparing")); !result->next.empty();) {
@@ -122,9 +122,9 @@ Result<api_client::ParsedResponse<contract::CompareResponse>> read_comparison(Se
 
 }  // namespace
 
-std::string format_compared_key(const contract::KeyDiff& key) {
-  const std::string text = key.item_name.empty() ? key.key : key.key + " (" + key.item_name + ")";
-  return key.moved ? tr("{}, moved", text) : text;
+std::string format_compared_key(const contract::KeyDiff& key_diff) {
+  const std::string text = key_diff.item_name.empty() ? key_diff.key : key_diff.key + " (" + key_diff.item_name + ")";
+  return key_diff.moved ? tr("{}, moved", text) : text;
 }
 
 std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,
@@ -151,7 +151,7 @@ Result<bool> print_scope_diff(Session& session, DiffOptions options) {
       return at.empty() ? name : tr("{} at {}", name, at);
     };
     const auto render = [&](const std::vector<contract::ConfigDiff>& entries) {
-      Table table({tr("CONFIG"), tr("KEY"), title(options.left, options.left_as_of),
+      TextTable table({tr("CONFIG"), tr("KEY"), title(options.left, options.left_as_of),
                    title(options.right, options.right_as_of)});
       for (const contract::ConfigDiff& config : entries)
         add_comparison_rows(table, config);

@@ -19,7 +19,7 @@ struct DiffOptions {
 };
 
 // The key of a row, with the name of its list item: "routes[2].uri (cart)".
-std::string format_compared_key(const contract::KeyDiff& key);
+std::string format_compared_key(const contract::KeyDiff& key_diff);
 
 // The two values of a row. Of long texts, all differences remain, and "…" stands for what is equal.
 std::pair<std::string, std::string> format_compared_values(const std::optional<std::string>& left,

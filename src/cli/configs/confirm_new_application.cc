@@ -30,7 +30,7 @@ std::string suggest_item_name(const std::vector<Item>& items, const std::string&
 
 // nullopt if everything exists, or if the application is only new in this environment.
 Result<std::optional<NewScopePrompt>> detect_new_scope(Session& session, const ConfigAddress& address) {
-  TRY(const auto known, session.call_optional(contract::kReadApplication, {address.application}));
+  TRY(const auto known, session.call_if_found(contract::kReadApplication, {address.application}));
   if (!known) {
     TRYV(session.call(contract::kReadEnvironment, {address.environment}));  // must exist
     TRY(const auto applications, session.list_all(contract::kListApplications));

@@ -21,7 +21,7 @@ Result<> check_draft_ownership(Session& session, const ConfigAddress& address) {
     if (draft.author == caller.name) return {};
     return fail(Code::conflict,
                 tr("{} saved a draft of {} at {}: review it, then rerun this command with --force",
-                           draft.author, name, format_display_time(draft.time)));
+                           draft.author, name, format_display_time(draft.saved_at)));
   }
   return {};
 }
@@ -30,14 +30,14 @@ Result<std::string> describe_latest_change(Session& session, const ConfigAddress
   TRY(const auto history, session.call(contract::kReadHistory, {.address = address, .page = {.limit = 1}}));
   if (history.items.empty()) return tr("the config was never published");
   const ReleaseInfo& latest = history.items.front();
-  const std::string time = format_display_time(latest.time);
+  const std::string time = format_display_time(latest.published_at);
   const std::string change = latest.deleted
                                  ? tr("{} deleted the config at {}", latest.author, time)
                                  : tr("{} published release {} at {}", latest.author, latest.number, time);
   return latest.comment.empty() ? change : tr("{} ({})", change, latest.comment);
 }
 
-Result<std::string> find_active_rollout(Session& session, const ConfigAddress& address) {
+Result<std::string> fetch_active_rollout_name(Session& session, const ConfigAddress& address) {
   TRY(const auto found, session.call(contract::kListGrayReleases, {.address = address.to_string()}));
   for (const contract::GrayReleaseResponse& gray : found.items) {
     if (parse_rollout_revision(gray.name)) return gray.name;

@@ -15,6 +15,6 @@ Result<> check_draft_ownership(Session& session, const ConfigAddress& address);
 Result<std::string> describe_latest_change(Session& session, const ConfigAddress& address);
 
 // The name of the running rollout of a config; empty if it has none.
-Result<std::string> find_active_rollout(Session& session, const ConfigAddress& address);
+Result<std::string> fetch_active_rollout_name(Session& session, const ConfigAddress& address);
 
 }  // namespace cc::cli

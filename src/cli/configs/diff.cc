@@ -27,7 +27,7 @@ Result<bool> print_unified_diff(Session& session, const std::string& unified, co
   if (unified.empty() && session.output_format == OutputFormat::table)
     fmt::print(stderr, "{}", tr("{} and {} are identical\n", from, to));
   TRYV(session.print({{"from", from}, {"to", to}, {"equal", unified.empty()}, {"diff", unified}},
-                     [&] { return render_diff(unified); }));
+                     [&] { return render_diff_for_terminal(unified); }));
   return !unified.empty();
 }
 
@@ -35,9 +35,9 @@ Result<bool> diff_with_file(Session& session, const DiffOptions& options, const 
   TRY(const std::string content, read_file_or_stdin(options.file));
   TRY(const auto before, fetch_published_config(session, address, options.read_consistency));
   if (!before) return fail(Code::not_found, tr("{} is not published", options.left));
-  if (before->masked) return fail(reveal_required_error(options.left));
+  if (before->is_masked) return fail(reveal_required_error(options.left));
   const std::string from = tr("{} (release {})", options.left, before->release_number);
-  return print_unified_diff(session, unified_diff(before->content, content, from, options.file), from, options.file);
+  return print_unified_diff(session, format_unified_diff(before->content, content, from, options.file), from, options.file);
 }
 
 // A draft, its base version, and the published version.
@@ -60,7 +60,7 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
   sides.draft = std::move(draft.body);
   TRY(sides.published, fetch_published_config(session, address, read_consistency));
   if (!sides.is_outdated()) return sides;
-  if (is_masked(draft) || (sides.published && sides.published->masked)) return fail(reveal_required_error(address.to_string()));
+  if (is_masked(draft) || (sides.published && sides.published->is_masked)) return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
   TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "version"));
   TRY(http::ClientResponse base, session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
@@ -75,8 +75,8 @@ Result<bool> diff_three_way(Session& session, const DiffOptions& options, const 
   const std::string base =
       sides.base_release == "0" ? tr("nothing") : tr("release {}", sides.base_release);
   const std::string current = sides.published ? tr("release {}", sides.published->release_number) : tr("deleted");
-  const std::string theirs = unified_diff(sides.base, sides.published ? sides.published->content : "", base, current);
-  const std::string yours = unified_diff(sides.base, sides.draft, base, tr("draft"));
+  const std::string theirs = format_unified_diff(sides.base, sides.published ? sides.published->content : "", base, current);
+  const std::string yours = format_unified_diff(sides.base, sides.draft, base, tr("draft"));
   TRYV(session.print(
       {{"base_version", sides.base_release},
        {"published_version", sides.published_release()},
@@ -87,7 +87,7 @@ Result<bool> diff_three_way(Session& session, const DiffOptions& options, const 
             "{0} has changed since its draft was made from {1}.\n\nChanged by others ({1} to {2}):\n{3}\nChanged by "
             "the "
             "draft:\n{4}\nSave the draft again with both changes: config-center draft save {0} --file FILE\n",
-            options.left, base, current, render_diff(theirs), render_diff(yours));
+            options.left, base, current, render_diff_for_terminal(theirs), render_diff_for_terminal(yours));
       }));
   return !theirs.empty() || !yours.empty();
 }
@@ -103,7 +103,7 @@ Result<bool> diff_releases(Session& session, const DiffOptions& options) {
     TRY(const DraftComparison sides, fetch_draft_comparison(session, address, options.read_consistency));
     if (sides.is_outdated()) return diff_three_way(session, options, sides);
     if (session.output_format == OutputFormat::table && !sides.revision.empty())
-      session.notices =
+      session.notice_text =
           tr("to publish it: config-center draft publish {} --draft-revision {}", options.left, sides.revision);
   }
   TRY(const ReleaseRange range, parse_release_range(options.right));

@@ -20,7 +20,7 @@ struct DiffDisplayLine {
 };
 
 bool is_invisible(char32_t c) {
-  return is_control(c) || c == 0xAD || (c >= 0x200B && c <= 0x200F) || (c >= 0x2028 && c <= 0x202E) ||
+  return is_control_char(c) || c == 0xAD || (c >= 0x200B && c <= 0x200F) || (c >= 0x2028 && c <= 0x202E) ||
          (c >= 0x2060 && c <= 0x206F) || (c >= 0xFE00 && c <= 0xFE0F) || c == 0xFEFF;
 }
 
@@ -33,7 +33,7 @@ bool is_space(char32_t c) {
 std::string visual_form(std::string_view line) {
   std::string form;
   for (std::string_view rest = line; !rest.empty();) {
-    const Utf8Char first = decode_first_char(rest);
+    const Utf8Char first = decode_first_utf8_char(rest);
     if (is_space(first.code_point)) {
       if (!form.ends_with(' ')) form += ' ';
     } else if (first.byte_length == 0 || !is_invisible(first.code_point)) {
@@ -49,7 +49,7 @@ std::string visual_form(std::string_view line) {
 std::string escape_non_printable(std::string_view text) {
   std::string out;
   for (std::string_view rest = text; !rest.empty();) {
-    const Utf8Char first = decode_first_char(rest);
+    const Utf8Char first = decode_first_utf8_char(rest);
     if (first.byte_length == 0) {
       out += fmt::format("\\x{:02x}", static_cast<unsigned char>(rest.front()));
     } else if (first.code_point == '\r' || first.code_point == '\t') {

@@ -9,7 +9,7 @@ namespace {
 
 // The diff without its header.
 std::string escaped_diff(std::string_view before, std::string_view after) {
-  const std::string diff = escape_diff_for_terminal(unified_diff(before, after, "a", "b"));
+  const std::string diff = escape_diff_for_terminal(format_unified_diff(before, after, "a", "b"));
   return diff.substr(diff.find('\n', diff.find("@@")) + 1);
 }
 

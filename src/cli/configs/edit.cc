@@ -117,11 +117,11 @@ Error add_recovery_advice(Error error, const ConfigAddress& address, const std::
 Result<> print_edit_result(Session& session, const EditOptions& options, const http::ClientResponse& response) {
   if (!options.draft) {
     TRY(const auto release, api_client::parse_response(contract::kPublishConfig, response));
-    return await_and_print_publish(session, release);
+    return wait_and_print_publish_result(session, release);
   }
   TRY(const auto draft, api_client::parse_response(contract::kSaveDraft, response));
   if (draft.problem)
-    session.notices =
+    session.notice_text =
         tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
   return session.print(draft.json,
                        [&] { return tr("saved the draft of {}: revision {}\n", options.address, draft.revision); });

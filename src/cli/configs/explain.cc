@@ -20,9 +20,9 @@
 namespace cc::cli {
 namespace {
 
-using contract::LastChange;
+using contract::ChangeAttribution;
 
-std::string format_unknown_change_reason(const LastChange& change) {
+std::string format_unknown_change_reason(const ChangeAttribution& change) {
   if (change.unknown_reason == contract::kHistoryDeleted) return tr("older releases were deleted");
   if (change.unknown_reason == contract::kHistoryUnavailable) return tr("the archive is not responding");
   if (change.unknown_reason == contract::kHistoryTooLong) return tr("older releases were not searched");
@@ -35,7 +35,7 @@ std::string format_release_label(ReleaseNumber release_number, const std::string
 }
 
 // "li, 2026-01-02 04:04:05, version 3, change request 12, published by zhang: raise the pool"
-std::string format_last_change(const LastChange& change) {
+std::string format_last_change(const ChangeAttribution& change) {
   const std::string release = format_release_label(change.release_number, change.gray_name);
   if (!change.unknown_reason.empty())
     return tr("unknown; unchanged at least since {}: {}", release, format_unknown_change_reason(change));
@@ -107,7 +107,7 @@ std::string format_explanation(const contract::ExplainKeyResponse& explanation) 
   if (explanation.instance) out += format_explained_instance(*explanation.instance);
   if (!explanation.similar_keys.empty()) out += tr("Similar:   {}\n", escape_for_terminal(format_list(explanation.similar_keys)));
   if (!explanation.overridden.empty()) {
-    Table table(translate_headers({"OVERRIDDEN", "REASON", "VALUE"}));
+    TextTable table(translate_headers({"OVERRIDDEN", "REASON", "VALUE"}));
     for (const contract::KeySource& entry : explanation.overridden)
       table.add_row({fmt::format("{}:{}", entry.config, entry.line), format_override_reason(entry), format_source_value(entry)});
     out += "\n" + render_table(table);
@@ -126,7 +126,7 @@ std::string format_listed_value(const std::optional<contract::KeySource>& source
 }
 
 std::string format_key_list(const contract::ExplainKeyResponse& explanation) {
-  Table table(translate_headers({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
+  TextTable table(translate_headers({"KEY", "OWN VALUE", "INHERITED VALUE", "INHERITED FROM"}));
   for (const contract::KeyInheritance& entry : explanation.keys) {
     table.add_row({entry.key, format_listed_value(entry.local), format_listed_value(entry.inherited),
                entry.inherited ? entry.inherited->config : std::string()});
@@ -167,9 +167,9 @@ Result<int> explain_value(Session& session, const ExplainOptions& options) {
 
 std::string format_blame(const contract::BlameResponse& blame, std::string_view content) {
   const std::vector<std::string_view> lines = split(content, '\n');
-  Table table(translate_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
+  TextTable table(translate_headers({"RELEASE", "TIME", "AUTHOR", "CHANGE REQUEST", "LINE", "TEXT"}));
   for (const contract::BlameHunk& range : blame.hunks) {
-    const LastChange& change = blame.changes.at(range.change_index);
+    const ChangeAttribution& change = blame.changes.at(range.change_index);
     const bool is_known = change.unknown_reason.empty();
     const std::string& author = change.draft_author.empty() ? change.author : change.draft_author;
     for (std::size_t line = range.first_line; line < range.first_line + range.line_count && line <= lines.size(); ++line) {
@@ -180,7 +180,7 @@ std::string format_blame(const contract::BlameResponse& blame, std::string_view 
     }
   }
   std::string out = render_table(table);
-  for (const LastChange& change : blame.changes) {
+  for (const ChangeAttribution& change : blame.changes) {
     if (const std::string source = format_release_source(change.source); !source.empty())
       out += format_release_label(change.release_number, change.gray_name) + ": " + escape_for_terminal(source) + "\n";
   }

@@ -30,16 +30,16 @@ struct GetOptions {
 };
 
 // Prints the value of the key `options.name`, or all keys below it.
-Result<> print_value(Session& session, const GetOptions& options, const FlatKeys& keys) {
+Result<> print_value(Session& session, const GetOptions& options, const FlatKeyValues& keys) {
   const std::string& name = options.key;
-  if (const auto found = std::ranges::find(keys, name, &FlatKey::key); found != keys.end()) {
+  if (const auto found = std::ranges::find(keys, name, &FlatKeyValue::key); found != keys.end()) {
     return session.print({{"key", options.address}, {"name", name}, {"value", found->value}},
                          [&] { return escape_if_tty(found->value + "\n"); });
   }
-  FlatKeys children;
+  FlatKeyValues children;
   boost::json::object values;
   std::vector<std::string> names;
-  for (const FlatKey& entry : keys) {
+  for (const FlatKeyValue& entry : keys) {
     names.push_back(entry.key);
     if (!entry.key.starts_with(name + ".") && !entry.key.starts_with(name + "[")) continue;
     children.push_back(entry);
@@ -59,8 +59,8 @@ Result<> print_config_value(Session& session, const GetOptions& options, const h
   TRY(const Format format, parse_format(config.header("X-Config-Format")));
   if (!can_flatten(format))
     return usage_error(tr("{} is in {} format, which has no keys", options.address, to_string(format)));
-  TRY(const FlatDocuments documents, flatten(format, config.body));
-  FlatKeys keys;
+  TRY(const FlatDocuments documents, flatten_config(format, config.body));
+  FlatKeyValues keys;
   merge_keys(keys, documents, std::vector<std::string>{"default"});
   return print_value(session, options, keys);
 }
@@ -72,7 +72,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
     return usage_error(tr(
         "{} is not an application. Use environment/application or environment/application/cluster", options.address));
   }
-  contract::ReadMergedRequest request{.environment = scope.environment,
+  contract::ReadMergedConfigRequest request{.environment = scope.environment,
                                   .application = scope.application,
                                   .cluster = scope.cluster.empty() ? "default" : scope.cluster,
                                   .resolve_placeholders = options.resolve};
@@ -82,7 +82,7 @@ Result<> get_merged(Session& session, const GetOptions& options) {
   TRY(const http::ClientResponse response,
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadMerged, request), options.read_consistency)));
   TRY(const auto merged, api_client::parse_response(contract::kReadMerged, response));
-  FlatKeys keys;
+  FlatKeyValues keys;
   for (const auto& [key, value] : merged.keys)
     keys.push_back({key, value});
   TRYV(validate_merged_scope(session, options.address, merged.sources));
@@ -102,7 +102,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
                                       .release_number = options.release_number,
                                       .gray_name = options.gray,
                                       .if_none_match = format_etag(options.if_none_match),
-                                      .value_mode = options.encrypted ? contract::kEncryptedValues : ""};
+                                      .value_mode = options.encrypted ? contract::kValueModeEncrypted : ""};
   TRY(const http::ClientResponse response,
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request), options.read_consistency)));
   const bool human_readable = session.output_format == OutputFormat::table;

@@ -29,7 +29,7 @@ struct HistoryOptions {
 // "yaml-leading-zero (line 3)"
 std::string format_release_warnings(const ReleaseInfo& release) {
   std::vector<std::string> parts;
-  for (const contract::ReleaseWarning& warning : contract::release_warnings(release))
+  for (const contract::ReleaseWarning& warning : contract::to_release_warnings(release))
     parts.push_back(tr("{} (line {})", warning.code, warning.line));
   return format_list(parts);
 }
@@ -37,11 +37,11 @@ std::string format_release_warnings(const ReleaseInfo& release) {
 // The comment, after how the release was made.
 std::string release_comment(const ReleaseInfo& release) {
   std::string comment = release.comment;
-  if (const std::string source = format_release_source(release.source); !source.empty())
+  if (const std::string source = format_release_source(release.source_json); !source.empty())
     comment += (comment.empty() ? "(" : " (") + source + ")";
   if (release.rolled_back_from) comment = tr("(back to {}) {}", *release.rolled_back_from, comment);
   if (!release.draft_author.empty()) comment = tr("(draft by {}) {}", release.draft_author, comment);
-  if (release.change_request != 0) comment = tr("(change request {}) {}", release.change_request, comment);
+  if (release.change_request_id != 0) comment = tr("(change request {}) {}", release.change_request_id, comment);
   if (!release.emergency_reason.empty()) comment = tr("(emergency: {}) {}", release.emergency_reason, comment);
   return comment;
 }
@@ -59,13 +59,13 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.scope));
   TRY(const auto releases, session.list_all(contract::kReadHistory, {.address = address}, options.page, options.read_consistency));
   if (!releases.empty() && options.page.cursor.empty())
-    warn_if_release_failed(session, address, releases.front().revision, releases.front().time);
+    warn_if_release_failed(session, address, releases.front().revision, releases.front().published_at);
   return session.print(releases.json, [&] {
     const bool any_warnings =
-        std::ranges::any_of(releases, [](const ReleaseInfo& release) { return !release.warnings.empty(); });
+        std::ranges::any_of(releases, [](const ReleaseInfo& release) { return !release.warnings_json.empty(); });
     std::vector<std::string> header = translate_headers({"RELEASE", "REVISION", "TIME", "AUTHOR", "SIZE", "MD5", "COMMENT"});
     if (any_warnings) header.push_back(tr("WARNINGS"));
-    Table table(header);
+    TextTable table(header);
     for (const contract::HistoryEntry& release : releases) {
       for (const GrayContentInfo& gray : release.gray_contents) {
         std::vector<std::string> row =
@@ -74,8 +74,8 @@ Result<> print_config_history(Session& session, const HistoryOptions& options) {
         table.add_row(std::move(row));
       }
       std::vector<std::string> row =
-          make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.time, release.author,
-                release.deleted ? "" : format_size(release.size), release.md5, release_comment(release));
+          make_row(release.deleted ? tr("deleted") : to_cell(release.number), release.revision, release.published_at, release.author,
+                release.deleted ? "" : format_size(release.size_bytes), release.md5, release_comment(release));
       if (any_warnings) row.push_back(format_release_warnings(release));
       table.add_row(std::move(row));
     }
@@ -90,7 +90,7 @@ Result<> run_history(Session& session, const HistoryOptions& options) {
       .author = options.author, .since = period.since, .until = period.until, .emergency = options.emergency};
   const bool is_filtered = query.since || query.until || query.emergency || !query.author.empty();
   const std::string prefix = options.scope.ends_with('/') ? options.scope : options.scope + '/';
-  const AddressParts scope = split_address(prefix);
+  const ConfigAddressParts scope = split_config_address(prefix);
   if (std::ranges::count(prefix, '/') > 2) {
     if (!is_filtered) return print_config_history(session, options);
     return usage_error(

@@ -19,7 +19,7 @@ std::string format_key_change(const KeyChangeSummary& change) {
   return tr("{} in {} configs", text, change.config_count);
 }
 
-std::string format_key_summary(const KeySummary& summary) {
+std::string format_key_summary(const KeyDiffSummary& summary) {
   if (summary.keys.empty()) return "";
   std::string text;
   for (const KeyChangeSummary& change : summary.keys)

@@ -11,6 +11,6 @@ namespace cc::cli {
 std::string format_key_change(const KeyChangeSummary& change);
 
 // One line for each change, and for what the summary leaves out; "" if it has no keys.
-std::string format_key_summary(const KeySummary& summary);
+std::string format_key_summary(const KeyDiffSummary& summary);
 
 }  // namespace cc::cli

@@ -65,7 +65,7 @@ json::object build_sarif_report(const std::vector<FileLintResult>& files) {
 void check_schema(const schema::Schema& schema, Format format, std::string_view content, const lint::Parsers& parsers,
                   std::vector<lint::Problem>& problems) {
   if (std::ranges::find(problems, lint::kSyntaxErrorCode, &lint::Problem::code) != problems.end()) return;
-  schema::merge_problems(problems, schema.check(format, content, true, parsers));
+  schema::merge_problems(problems, schema.validate(format, content, true, parsers));
 }
 
 Result<FileLintResult> lint_file(const LintOptions& options, const std::string& name, const lint::Parsers& parsers,
@@ -88,12 +88,12 @@ Result<FileLintResult> lint_file(const LintOptions& options, const std::string& 
     file.problems = std::move(corrected.remaining_problems);
     content = std::move(corrected.content);
   } else {
-    file.problems = lint::check(format, content, parsers);
+    file.problems = lint::lint_content(format, content, parsers);
   }
   if (schema != nullptr)
     check_schema(*schema, format, content, options.parsers.empty() ? lint::Parsers() : parsers, file.problems);
   if (!options.allow_passwords) {
-    for (lint::Problem& problem : lint::check_passwords(format, content))
+    for (lint::Problem& problem : lint::lint_passwords(format, content))
       file.problems.push_back(std::move(problem));
   }
   file.verdict = lint::compute_verdict(file.problems);
@@ -164,7 +164,7 @@ void add_lint_command(CLI::App& root, Session& session) {
       ->type_name("READER");
   command->add_option("--format", options->format, "Format; default: inferred from the file name")
       ->type_name("FORMAT")
-      ->check(one_of(format_names()));
+      ->check(one_of(supported_format_names()));
   command->add_option("--schema", options->schema, "JSON Schema to validate the files against")->type_name("FILE");
   command->add_flag("--sarif", options->sarif, "Print a SARIF report, for GitHub and editors");
   command->add_flag("--strict", options->strict, "Exit with status 1 on warnings too");

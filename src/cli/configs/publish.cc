@@ -47,7 +47,7 @@ Result<> preview_publish(Session& session, const PublishOptions& options, const 
   }
   TRY(const auto before, fetch_published_config(session, address));
   const Format format = requested_format.value_or(before ? before->format : detect_format(address.name, content));
-  TRY(const bool was_secret, before ? before->secret : is_secret_config(session, address));
+  TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, address));
   const bool secret = config.secret.value_or(was_secret || secret_draft);
   const bool hidden = secret || secret_draft || (before && could_expose_secret(*before, content));
   TRYV(validate_content_on_server(session, address, format, content, hidden));
@@ -72,9 +72,9 @@ Result<> propose_config(Session& session, const PublishOptions& options, const c
   }
   // The caller may propose a secret content without seeing the published one.
   const auto before = fetch_published_config(session, address).value_or(std::nullopt);
-  if (before && !before->masked && !proposed.expected_revision && before->content == config.content &&
+  if (before && !before->is_masked && !proposed.expected_revision && before->content == config.content &&
       config.format.value_or(before->format) == before->format &&
-      config.secret.value_or(before->secret) == before->secret)
+      config.secret.value_or(before->is_secret) == before->is_secret)
     return propose_changes(session, options.change_request, options.message, {}, {address});
   proposed.content = config.content;
   return propose_changes(session, options.change_request, options.message, {proposed});
@@ -97,7 +97,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   TRY(config.format, parse_format_option(options.format));
   if (options.secret || options.not_secret) config.secret = options.secret;
   if (options.from_draft) {
-    config.content_source = contract::kFromDraft;
+    config.content_source = contract::kContentSourceDraft;
   } else {
     TRY(config.content, read_content(options.file, options.allow_empty));
   }
@@ -107,7 +107,7 @@ Result<> publish_config(Session& session, const PublishOptions& options) {
   if (options.change_request.is_set()) return propose_config(session, options, config);
   if (session.dry_run) return preview_publish(session, options, config);
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
-  return await_and_print_publish(session, outcome);
+  return wait_and_print_publish_result(session, outcome);
 }
 
 }  // namespace
@@ -123,7 +123,7 @@ void add_publish_command(CLI::App& root, Session& session) {
   command
       ->add_option("--format", options->format,
                    "Format; default: the config's current format, or inferred from its name")
-      ->check(one_of(format_names()))
+      ->check(one_of(supported_format_names()))
       ->type_name("FORMAT");
   auto* secret = command->add_flag(
       "--secret", options->secret,

@@ -29,7 +29,7 @@ struct PendingItems {
   boost::json::array reviews, gray_releases, freezes;
 };
 
-bool matches_query(const RecentChangesQuery& query, const AddressParts& scope) {
+bool matches_query(const RecentChangesQuery& query, const ConfigAddressParts& scope) {
   return (query.environment.empty() || query.environment == scope.environment) &&
          (query.application.empty() || query.application == scope.application);
 }
@@ -54,7 +54,7 @@ Result<> add_running_gray_releases(Session& session, const RecentChangesQuery& q
   TRY(const auto running, session.call(contract::kListGrayReleases));
   for (std::size_t i = 0; i < running.items.size(); ++i) {
     const contract::GrayReleaseResponse& gray = running.items[i];
-    if (!matches_query(query, split_address(gray.address))) continue;
+    if (!matches_query(query, split_config_address(gray.address))) continue;
     pending.gray_releases.push_back(running.json.at("items").at(i));
     const std::string percent = format_slot_percent(gray.rule.slot_count());
     pending.text += gray.paused ? tr("{} of {} is paused: {}%, instances: {}\n", gray_display_name(gray.name), gray.address,
@@ -153,7 +153,7 @@ std::string format_recent_change(const contract::RecentChange& change) {
   text += '\n';
   if (change.failure) text += format_change_failure(change);
   for (const contract::ConfigDiffSummary& config : change.configs)
-    text += format_config_summary(config);
+    text += format_config_diff_summary(config);
   if (const std::uint64_t more = change.config_count - change.configs.size(); more != 0)
     text += "  " + tr_plural(more, "and {} other config", "and {} other configs", more) + '\n';
   return text;
@@ -181,7 +181,7 @@ Result<> validate_query_names(Session& session, const RecentChangesQuery& query)
 
 }  // namespace
 
-std::string format_config_summary(const contract::ConfigDiffSummary& config) {
+std::string format_config_diff_summary(const contract::ConfigDiffSummary& config) {
   using contract::DiffKind;
   std::vector<std::string> lines;
   lines.reserve(config.keys.size());
@@ -193,7 +193,7 @@ std::string format_config_summary(const contract::ConfigDiffSummary& config) {
   if (config.kind == DiffKind::right_only) lines.push_back(tr("created"));
   if (config.kind == DiffKind::left_only) lines.push_back(tr("deleted"));
   if (config.kind == DiffKind::hidden) lines.push_back(tr("(secret, not compared)"));
-  if (config.kind == DiffKind::text) lines.push_back(tr("(same keys, different text)"));
+  if (config.kind == DiffKind::text_changed) lines.push_back(tr("(same keys, different text)"));
   if (lines.empty() && config.left_release != config.right_release)
     lines.push_back(tr("release {} → {}", config.left_release.value_or(0), config.right_release.value_or(0)));
   std::string text = lines.empty() ? "  " + config.name + '\n' : "";
@@ -215,12 +215,12 @@ void warn_if_release_failed(Session& session, const ConfigAddress& address, Revi
   }
 }
 
-Result<> print_recent_changes(Session& session, const RecentChangesQuery& query, const ListOptions& page,
+Result<> print_recent_changes(Session& session, const RecentChangesQuery& query, const ListOptions& list_options,
                               const ReadConsistency& consistency) {
-  TRY(const auto changes, session.list_all(contract::kListRecentChanges, query, page, consistency));
+  TRY(const auto changes, session.list_all(contract::kListRecentChanges, query, list_options, consistency));
   if (changes.empty()) TRYV(validate_query_names(session, query));
   PendingItems pending;
-  if (page.cursor.empty()) {
+  if (list_options.cursor.empty()) {
     TRYV(add_waiting_reviews(session, query, pending));
     TRYV(add_running_gray_releases(session, query, pending));
     TRYV(add_active_freezes(session, query, pending));

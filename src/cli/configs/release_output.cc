@@ -40,14 +40,14 @@ std::multiset<std::string_view> collect_encrypted_values(std::string_view conten
 
 Result<> print_dry_run_diff(Session& session, std::string_view action, const std::string& diff) {
   return session.print({{"dry_run", true}, {"would", action}, {"diff", diff}}, [&] {
-    const std::string rendered = diff.empty() ? tr("(the content is the same)\n") : render_diff(diff);
+    const std::string rendered = diff.empty() ? tr("(the content is the same)\n") : render_diff_for_terminal(diff);
     return tr("would {}; nothing was changed\n", action) + rendered;
   });
 }
 
 }  // namespace
 
-Result<> print_release(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
+Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result,
                        const std::string& success_message) {
   report_warnings(session, {static_cast<const contract::PublishResponse&>(result)});
   return session.print(result.json, [&] {
@@ -58,24 +58,24 @@ Result<> print_release(Session& session, const api_client::ParsedResponse<contra
   });
 }
 
-Result<> await_and_print_publish(Session& session, api_client::ParsedResponse<contract::PublishResponse> result) {
+Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result) {
   if (result.rollout) {
     TRYV(wait_for_rollout(session, *result.rollout));
     update_release_from_rollout(*result.rollout, result);
     result.json = contract::to_json<contract::PublishResponse>(result);
   }
   report_skipped_rollout(result.address, result.rollout_skip_reason);
-  if (is_rolling_out(result.rollout)) return print_release(session, result, format_rollout_started(*result.rollout));
-  return print_release(
+  if (is_rolling_out(result.rollout)) return print_publish_result(session, result, format_rollout_started(*result.rollout));
+  return print_publish_result(
       session, result,
       tr("published {}: release {}, revision {}\n", result.address, result.release_number, result.revision));
 }
 
-Result<> await_and_print_commit(Session& session, api_client::ParsedResponse<contract::CommitResponse> result) {
+Result<> wait_and_print_commit_result(Session& session, api_client::ParsedResponse<contract::CommitResponse> result) {
   TRYV(wait_for_commit_rollout(session, result));
   report_warnings(session, result.published);
   return session.print(result.json, [&] {
-    Table table(translate_headers({"CONFIG", "RELEASE"}));
+    TextTable table(translate_headers({"CONFIG", "RELEASE"}));
     for (const contract::PublishResponse& config : result.published) {
       const bool is_pending =
           is_rolling_out(result.rollout) && config.release_number == 0 && config.rollout_skip_reason.empty() && !config.unchanged;
@@ -92,7 +92,7 @@ Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, 
                                            const ReadConsistency& read_consistency) {
   TRY(http::ClientResponse response,
       session.send(
-          api_client::with_consistency(api_client::make_request(contract::kReadConfig, {.address = address, .value_mode = contract::kEncryptedValues}),
+          api_client::with_consistency(api_client::make_request(contract::kReadConfig, {.address = address, .value_mode = contract::kValueModeEncrypted}),
                              read_consistency)));
   if (response.status == 404) return std::nullopt;
   if (response.status >= 400) return fail(session.to_error(response));
@@ -102,8 +102,8 @@ Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, 
 Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
   PublishedConfig config{.content = std::move(response.body),
                    .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
-                   .secret = !response.header("X-Config-Secret").empty(),
-                   .masked = is_masked(response),
+                   .is_secret = !response.header("X-Config-Secret").empty(),
+                   .is_masked = is_masked(response),
                    .gray_name = std::string(response.header("X-Config-Gray"))};
   TRY(config.release_number, parse_uint(response.header("X-Config-Version"), "X-Config-Version"));
   TRY(config.revision, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
@@ -112,7 +112,7 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
 
 Result<bool> is_secret_config(Session& session, const ConfigAddress& address) {
   TRY(const http::ClientResponse response,
-      session.send(api_client::make_request(contract::kReadConfigHead, {.address = address, .value_mode = contract::kEncryptedValues})));
+      session.send(api_client::make_request(contract::kReadConfigHead, {.address = address, .value_mode = contract::kValueModeEncrypted})));
   if (response.status >= 400 && response.status != 404) return fail(session.to_error(response));
   return !response.header("X-Config-Secret").empty();
 }
@@ -139,7 +139,7 @@ std::string secret_diff_placeholder(std::string_view address) {
   return tr("{}: secret, content not shown\n", address);
 }
 
-std::string render_diff(std::string diff_text) {
+std::string render_diff_for_terminal(std::string diff_text) {
   return colorize_diff(is_stdout_tty() ? escape_diff_for_terminal(diff_text) : std::move(diff_text), is_color_enabled());
 }
 
@@ -160,19 +160,19 @@ std::string colorize_diff(std::string_view diff_text, bool use_color) {
 }
 
 bool could_expose_secret(const PublishedConfig& current, std::string_view content) {
-  return current.secret || !std::ranges::includes(collect_encrypted_values(content), collect_encrypted_values(current.content));
+  return current.is_secret || !std::ranges::includes(collect_encrypted_values(content), collect_encrypted_values(current.content));
 }
 
 std::string make_preview_diff(const std::string& address, const std::optional<PublishedConfig>& current, std::string_view content,
                          bool secret) {
-  const bool masked = current && current->masked;
+  const bool masked = current && current->is_masked;
   if (!masked && current && current->content == content) return "";
   if (current && could_expose_secret(*current, content)) secret = true;
   if (masked || (secret && !is_stdout_tty())) return secret_diff_placeholder(address);
-  if (!current) return unified_diff("", content, tr("(nothing published)"), address);
+  if (!current) return format_unified_diff("", content, tr("(nothing published)"), address);
   const std::string label = current->gray_name.empty() ? tr("{} (release {})", address, current->release_number)
                                                  : tr("{} (gray release {})", address, current->gray_name);
-  return unified_diff(current->content, content, label, address);
+  return format_unified_diff(current->content, content, label, address);
 }
 
 Result<> print_release_preview(Session& session, std::string_view action, const ConfigAddress& address,

@@ -11,12 +11,12 @@
 namespace cc::cli {
 
 // Waits for its rollout, if there is one. Prints "published prod/shop/default/a.yaml: release 3, revision 17".
-Result<> await_and_print_publish(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);
+Result<> wait_and_print_publish_result(Session& session, api_client::ParsedResponse<contract::PublishResponse> result);
 // Prints `success_message`, unless the config was unchanged.
-Result<> print_release(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result, const std::string& success_message);
+Result<> print_publish_result(Session& session, const api_client::ParsedResponse<contract::PublishResponse>& result, const std::string& success_message);
 
 // The same for the result of POST /v1/configs.
-Result<> await_and_print_commit(Session& session, api_client::ParsedResponse<contract::CommitResponse> result);
+Result<> wait_and_print_commit_result(Session& session, api_client::ParsedResponse<contract::CommitResponse> result);
 
 // What the server sends instead of a secret that the caller may not see. No secret config can be published with it.
 inline constexpr std::string_view kSecretMask = "***";
@@ -27,8 +27,8 @@ struct PublishedConfig {
   ReleaseNumber release_number = 0;
   Revision revision = 0;
   Format format = Format::text;
-  bool secret = false;
-  bool masked = false;    // the caller may not see it, and `content` is only a placeholder
+  bool is_secret = false;
+  bool is_masked = false;    // the caller may not see it, and `content` is only a placeholder
   std::string gray_name = {};  // the name of the gray release that has this content, if any
 };
 Result<std::optional<PublishedConfig>> fetch_published_config(Session& session, const ConfigAddress& address,
@@ -49,7 +49,7 @@ Result<> check_draft_revision(std::string_view address, std::string_view actual,
 // The line that replaces the diff of a secret config.
 std::string secret_diff_placeholder(std::string_view address);
 // Formats a unified diff for output. On a terminal it is coloured, and invisible characters are shown.
-std::string render_diff(std::string diff_text);
+std::string render_diff_for_terminal(std::string diff_text);
 std::string colorize_diff(std::string_view diff_text, bool use_color);
 
 // Whether `content` may have a secret of `current` in plain text. That holds as soon as one sealed value is missing:

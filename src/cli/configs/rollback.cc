@@ -80,7 +80,7 @@ Result<> abandon_gray_releases(Session& session, const RollbackOptions& options,
   for (const std::string& name : std::vector(release.gray_releases)) {
     if (!confirm_abandon(session, options, release.address, name)) continue;
     // It may have ended together with that of another config.
-    TRYV(session.call_optional(contract::kAbandonGrayRelease, {.gray = {address, name}, .comment = options.message}));
+    TRYV(session.call_if_found(contract::kAbandonGrayRelease, {.gray = {address, name}, .comment = options.message}));
     session.add_notice(tr("abandoned the gray release {} of {}", name, release.address));
     std::erase(release.gray_releases, name);
     json.as_object()["gray_releases"] = contract::to_json(release.gray_releases);
@@ -96,7 +96,7 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
                                         .release_number = options.release_number,
                                         .comment = options.message,
                                         .precondition = contract::make_precondition(options.if_match)};
-  TRY(const std::string rollout, find_active_rollout(session, address));
+  TRY(const std::string rollout, fetch_active_rollout_name(session, address));
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackConfig, request)));
     std::string action = tr("roll back {} to release {}", options.scope, release_number);
@@ -115,7 +115,7 @@ Result<> roll_back_config(Session& session, const RollbackOptions& options) {
     }));
     return abandoned;
   }
-  TRYV(print_release(session, release,
+  TRYV(print_publish_result(session, release,
                      tr("rolled back {}: release {}, revision {} (the content of release {})\n", release.address,
                                 release.release_number, release.revision, release_number)));
   return abandoned;
@@ -178,7 +178,7 @@ Result<> roll_back_revision(Session& session, const RollbackOptions& options) {
       .revision = options.revision, .comment = options.message, .force = options.force};
   if (session.dry_run) {
     TRYV(session.send_dry_run(api_client::make_request(contract::kRollBackRevision, request)));
-    Table table(translate_headers({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
+    TextTable table(translate_headers({"CONFIG", "CURRENT", "AFTER ROLLBACK"}));
     for (const contract::HistoryEntry& release : changed.changes) {
       const ReleaseNumber before = release.previous_release.value_or(0);
       table.add_row({release.address_text, release.deleted ? tr("deleted") : tr("release {}", release.number),
@@ -198,7 +198,7 @@ std::string format_rollback_preview(const contract::RollbackPreview& preview) {
   for (const contract::GrayReleaseRef& gray : preview.gray_releases_to_abandon)
     text += tr("  {}  abandons the gray release {}\n", gray.address, gray.name);
   for (const contract::ConfigDiffSummary& config : preview.configs)
-    text += format_config_summary(config);
+    text += format_config_diff_summary(config);
   if (const std::uint64_t more = preview.config_count - preview.configs.size(); more != 0)
     text += "  " + tr_plural(more, "and {} other config", "and {} other configs", more) + '\n';
   return text + format_warning_lines(preview.unreverted_changes);
@@ -319,10 +319,10 @@ Result<RollbackOptions> select_previous_release(Session& session, RollbackOption
   while (releases.size() > 1 && releases[0].author == "restore" && !releases[1].deleted && releases[0].sha256 == releases[1].sha256)
     releases = releases.subspan(1);
   // After the history, so that a promotion between the two requests is a conflict.
-  TRY(const std::string rollout, find_active_rollout(session, address));
+  TRY(const std::string rollout, fetch_active_rollout_name(session, address));
   TRY(const auto grays, session.call(contract::kListGrayReleases, {.address = address.to_string()}));
   const auto newer = std::ranges::find_if(grays.items, [&](const contract::GrayReleaseResponse& gray) {
-    return !releases.empty() && gray.started_at > releases.front().time;
+    return !releases.empty() && gray.started_at > releases.front().published_at;
   });
   const bool undoes_gray = !rollout.empty() || newer != grays.items.end();
   if (undoes_gray && rollout.empty() && !options.abandon_gray) {

@@ -54,7 +54,7 @@ struct FindSecretsOptions {
 Result<> find_secrets(Session& session, const FindSecretsOptions& options) {
   TRY(const AddressFilter scope, parse_address_filter(options.scope));
   TRY(const auto configs, session.list_all(contract::kListConfigs, {.filter = scope, .search_in = "passwords"}, options.page));
-  Table table(translate_headers({"CONFIG", "LINE", "KEY"}));
+  TextTable table(translate_headers({"CONFIG", "LINE", "KEY"}));
   for (const contract::ConfigInfo& config : configs) {
     for (const TextMatch& match : config.matches)
       table.add_row(make_row(config.address, match.line, match.key));

@@ -51,8 +51,8 @@ struct ConfigEdit {
 // What to do about a key that the content does not have.
 std::string missing_key_hint(Format format, std::string_view content, const Assignment& assignment) {
   std::vector<std::string> names;
-  for (const FlatDocument& document : flatten(format, content).value_or(FlatDocuments()))
-    for (const FlatKey& entry : document.keys)
+  for (const FlatDocument& document : flatten_config(format, content).value_or(FlatDocuments()))
+    for (const FlatKeyValue& entry : document.keys)
       names.push_back(entry.key);
   const std::string to_add =
       is_untyped_format(format) ? tr(" (use --add to add it)") : tr("; use config-center edit to add it");
@@ -64,7 +64,7 @@ Result<std::string> apply_assignments(Format format, std::string content, const 
                                 bool with_hint) {
   for (const Assignment& assignment : assignments) {
     auto changed =
-        assignment.value ? set_value(format, content, assignment.key, *assignment.value, add_missing) : remove_key(format, content, assignment.key);
+        assignment.value ? set_config_value(format, content, assignment.key, *assignment.value, add_missing) : remove_key(format, content, assignment.key);
     if (!changed && with_hint && changed.error().code == Code::not_found)
       return fail(std::move(changed).error().with_advice(missing_key_hint(format, content, assignment)));
     TRY(content, std::move(changed));
@@ -79,15 +79,15 @@ std::optional<PublishedConfig> find_inherited_config(Session& session, const Con
   ConfigAddress shared{address.environment, names.shared_application(), address.cluster, address.name};
   auto found = fetch_published_config(session, shared);
   if (found && !*found && std::exchange(shared.cluster, "default") != "default") found = fetch_published_config(session, shared);
-  if (!found || !*found || (*found)->secret || !can_flatten((*found)->format)) return std::nullopt;
+  if (!found || !*found || (*found)->is_secret || !can_flatten((*found)->format)) return std::nullopt;
   return *std::move(found);
 }
 
 // The number of the last document that has the key, or a list with this name.
 std::optional<std::size_t> find_document_with_key(Format format, std::string_view content, const std::string& key) {
-  const FlatDocuments documents = flatten(format, content).value_or(FlatDocuments());
+  const FlatDocuments documents = flatten_config(format, content).value_or(FlatDocuments());
   for (std::size_t number = documents.size(); number-- > 0;) {
-    const auto matches = [&](const FlatKey& entry) { return entry.key == key || entry.key.starts_with(key + "["); };
+    const auto matches = [&](const FlatKeyValue& entry) { return entry.key == key || entry.key.starts_with(key + "["); };
     if (std::ranges::any_of(documents[number].keys, matches)) return number;
   }
   return std::nullopt;
@@ -101,7 +101,7 @@ Result<std::string> copy_inherited_keys(std::string content, const PublishedConf
     const std::string name = assignment.key.substr(0, assignment.key.find('['));
     const auto from = find_document_with_key(format, inherited.content, name);
     if (!assignment.value || !from || find_document_with_key(format, content, name)) continue;
-    const KeyCopy copied{.target_document = 0, .target_key = name, .source_document = *from, .source_key = name};
+    const KeyCopySpec copied{.target_document_index = 0, .target_key = name, .source_document_index = *from, .source_key = name};
     if (content.empty() && format == Format::json) content = "{}";
     TRY(content, copy_keys(format, content, inherited.content, {&copied, 1}));
   }
@@ -140,7 +140,7 @@ Result<> prepare_config_edit(Session& session, const SetOptions& options, const 
   if (*after == content && *after == before->content) {
     if (options.change_request.is_set()) return {};
     // A rollout would replace the wanted values. The server refuses the change then, or abandons the rollout.
-    TRY(const std::string rollout, find_active_rollout(session, address));
+    TRY(const std::string rollout, fetch_active_rollout_name(session, address));
     if (rollout.empty()) return {};
   }
   edits.push_back({address, *std::move(before), *std::move(after)});
@@ -174,12 +174,12 @@ Result<> print_changes(Session& session, const std::vector<ConfigEdit>& edits) {
   std::string diff;
   for (const ConfigEdit& edit : edits) {
     const auto before = edit.before.revision != 0 ? std::optional(edit.before) : std::nullopt;
-    diff += make_preview_diff(edit.address.to_string(), before, edit.after, edit.before.secret);
+    diff += make_preview_diff(edit.address.to_string(), before, edit.after, edit.before.is_secret);
   }
   return session.print({{"dry_run", true}, {"configs", edits.size()}, {"diff", diff}}, [&] {
     return tr_plural(edits.size(), "would change {} config; nothing was changed\n",
                              "would change {} configs; nothing was changed\n", edits.size()) +
-           render_diff(diff);
+           render_diff_for_terminal(diff);
   });
 }
 
@@ -234,7 +234,7 @@ Result<> set_values(Session& session, const SetOptions& options) {
     TRYV(session.confirm(tr_plural(edits.size(), "change {} config", "change {} configs", edits.size())));
   }
   TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
-  return await_and_print_commit(session, outcome);
+  return wait_and_print_commit_result(session, outcome);
 }
 
 }  // namespace

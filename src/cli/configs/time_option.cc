@@ -42,7 +42,7 @@ Timestamp from_local_time(Timestamp civil_time) {
 // Whether " 22:00" follows a date at this position.
 bool is_date_time_separator(std::string_view text, std::size_t pos) {
   return pos >= kDateLength && pos + 5 < text.size() && text[pos] == ' ' && text[pos + 3] == ':' &&
-         parse_uint(text.substr(pos + 1, 2), "hours") && parse_time(text.substr(pos - kDateLength, kDateLength));
+         parse_uint(text.substr(pos + 1, 2), "hours") && parse_timestamp(text.substr(pos - kDateLength, kDateLength));
 }
 
 // With a T between each date and its time of day.
@@ -64,7 +64,7 @@ std::optional<ParsedTime> parse_civil_time(std::string_view input) {
   const bool has_time_of_day = text.size() > kDateLength && text[kDateLength] == 'T';
   const std::size_t end =
       has_time_of_day ? std::min(text.find_first_not_of("0123456789:.", kDateLength + 1), text.size()) : kDateLength;
-  const auto civil_time = parse_time(text.substr(0, end) + (!has_time_of_day ? "" : end == kDateTimeLength ? ":00Z" : "Z"));
+  const auto civil_time = parse_timestamp(text.substr(0, end) + (!has_time_of_day ? "" : end == kDateTimeLength ? ":00Z" : "Z"));
   if (!civil_time) return std::nullopt;
   return ParsedTime{*civil_time, std::string(trim(std::string_view(text).substr(end)))};
 }
@@ -131,7 +131,7 @@ Result<Timestamp> parse_freeze_time(std::string_view text, std::string_view zone
 }
 
 // `rest`: an optional time zone, and the reason.
-Result<Freeze> parse_one_time_freeze(std::string_view first, std::string_view last, std::string_view rest, Timestamp now) {
+Result<FreezeWindow> parse_one_time_freeze(std::string_view first, std::string_view last, std::string_view rest, Timestamp now) {
   const auto next = split_after_words(rest, 1);
   const std::string_view zone = is_zone_name(next.first) ? next.first : std::string_view();
   if (zone.empty() && (has_no_zone(first) || has_no_zone(last)) && looks_like_zone(next.first)) {
@@ -142,7 +142,7 @@ Result<Freeze> parse_one_time_freeze(std::string_view first, std::string_view la
   TRY(const Timestamp from, parse_freeze_time(first, zone, now));
   TRY(const Timestamp until, parse_freeze_time(last, zone, now));
   const std::string_view reason = zone.empty() ? rest : next.second;
-  return Freeze{.from = from, .until = until, .reason = std::string(reason)};
+  return FreezeWindow{.starts_at = from, .ends_at = until, .reason = std::string(reason)};
 }
 
 }  // namespace
@@ -164,7 +164,7 @@ Result<Timestamp> parse_time_option(std::string_view text, Timestamp now, TimeDi
 Result<std::string> parse_revision_or_time(std::string_view text, Timestamp now) {
   if (parse_uint(text, "revision")) return std::string(text);
   TRY(const Timestamp time, parse_time_option(text, now, TimeDirection::past));
-  return format_time(time + precision_remainder(text).value_or(std::chrono::milliseconds(0)));
+  return format_timestamp(time + precision_remainder(text).value_or(std::chrono::milliseconds(0)));
 }
 
 void add_time_range_options(CLI::App& command, TimeRangeOptions& options) {
@@ -189,7 +189,7 @@ Result<TimeRange> parse_time_range(const TimeRangeOptions& options, Timestamp no
   return period;
 }
 
-Result<Freeze> parse_freeze(std::string_view text, Timestamp now) {
+Result<FreezeWindow> parse_freeze(std::string_view text, Timestamp now) {
   const std::string normalized = normalize_time_separators(trim(text));
   if (!normalized.empty() && normalized.front() >= '0' && normalized.front() <= '9') {
     const auto [range, rest] = split_after_words(normalized, 1);
@@ -203,8 +203,8 @@ Result<Freeze> parse_freeze(std::string_view text, Timestamp now) {
   if (!weekly) return usage_error(std::move(weekly).error());
   const auto [zone, reason] = split_after_words(rest, 1);
   if (zone.empty()) return usage_error(tr("\"{}\" has no time zone, such as Europe/Berlin", text));
-  weekly->zone = zone;
-  return Freeze{.weekly = *std::move(weekly), .reason = std::string(reason)};
+  weekly->time_zone = zone;
+  return FreezeWindow{.weekly = *std::move(weekly), .reason = std::string(reason)};
 }
 
 }  // namespace cc::cli

@@ -14,13 +14,13 @@ namespace {
 
 constexpr Timestamp kNoon = std::chrono::sys_days(std::chrono::year(2026) / 1 / 10) + std::chrono::hours(12);
 
-Result<Freeze> parse_test_freeze(std::string_view text) {
+Result<FreezeWindow> parse_test_freeze(std::string_view text) {
   return parse_freeze(text, kNoon);
 }
 
 std::string utc(std::string_view text, TimeDirection relative = TimeDirection::past) {
   const auto time = parse_time_option(text, kNoon, relative);
-  return time ? format_time(*time) : "";
+  return time ? format_timestamp(*time) : "";
 }
 
 TEST(TimeOption, UseTheLocalTimeZoneUnlessOneIsGiven) {
@@ -64,10 +64,10 @@ TEST(TimeOption, RefusesAPeriodThatEndsBeforeItBegins) {
 }
 
 TEST(FreezeTimes, AcceptTheTimesOfOtherOptions) {
-  EXPECT_EQ(parse_test_freeze("0s/2h release").value().until, kNoon + std::chrono::hours(2));
-  const Freeze freeze = parse_test_freeze("2026-01-10 12:00/2026-01-11 UTC release").value();
-  EXPECT_EQ(freeze.from, kNoon);
-  EXPECT_EQ(freeze.until, kNoon + std::chrono::hours(12));
+  EXPECT_EQ(parse_test_freeze("0s/2h release").value().ends_at, kNoon + std::chrono::hours(2));
+  const FreezeWindow freeze = parse_test_freeze("2026-01-10 12:00/2026-01-11 UTC release").value();
+  EXPECT_EQ(freeze.starts_at, kNoon);
+  EXPECT_EQ(freeze.ends_at, kNoon + std::chrono::hours(12));
   EXPECT_EQ(freeze.reason, "release");
 }
 

@@ -63,9 +63,9 @@ void report_warnings(Session& session, const std::string& address, const std::ve
   reporter.finish();
 }
 
-void report_warnings(Session& session, const std::vector<contract::PublishResponse>& configs) {
+void report_warnings(Session& session, const std::vector<contract::PublishResponse>& publish_results) {
   WarningReporter reporter(session);
-  for (const contract::PublishResponse& config : configs) {
+  for (const contract::PublishResponse& config : publish_results) {
     reporter.add(config.address, config.warnings);
     for (const std::string& name : config.gray_releases)
       session.warn_about_gray_release(config.address, name);

@@ -86,7 +86,7 @@ Result<> open_change(Session& session, const ChangeOptions& options) {
   TRY(body.configs, collect_proposed_configs(session, options));
   body.reviewers = options.reviewers;
   TRY(const auto request, session.call(contract::kOpenChangeRequest, body));
-  session.notices = tr("to see the changes: config-center change show {}", request.number);
+  session.notice_text = tr("to see the changes: config-center change show {}", request.number);
   return print_change_request(session, request);
 }
 
@@ -168,7 +168,7 @@ Result<> list_changes(Session& session, const ChangeOptions& options) {
   if (requests.empty() && !options.author.empty()) TRYV(check_request_author(session, options.author));
   return session.print(requests.json, [&] {
     if (requests.empty()) return tr("no change requests\n");
-    Table table(translate_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
+    TextTable table(translate_headers({"NUMBER", "ENVIRONMENT", "TITLE", "CONFIGS", "STATUS", "APPROVALS", "AUTHOR", "UPDATED"}));
     for (const ChangeRequest& request : requests) {
       table.add_row(make_row(request.number, request.environment, request.title, request.configs.size(), request_status(request),
                       format_approval_count(request), request.author, request.updated_at));
@@ -207,7 +207,7 @@ std::string format_proposed_config(const ProposedConfigDetails& config) {
   const std::string address = config.address.to_string();
   if (config.release_number != 0) {
     return tr("{}: release {}\n", address, config.release_number) +
-           (config.masked ? format_masked_config(config) : render_diff(config.diff.value_or("")));
+           (config.masked ? format_masked_config(config) : render_diff_for_terminal(config.diff.value_or("")));
   }
   std::string text;
   if (config.outdated.value_or(false)) {
@@ -220,7 +220,7 @@ std::string format_proposed_config(const ProposedConfigDetails& config) {
   text += others;
   if (config.masked) return text + format_masked_config(config);
   if (!config.diff) return text + tr("{}: the content is no longer kept\n", address);
-  if (!config.diff->empty()) return text + render_diff(*config.diff);
+  if (!config.diff->empty()) return text + render_diff_for_terminal(*config.diff);
   return others.empty() ? text + tr("{}: no difference\n", address) : text;
 }
 
@@ -253,7 +253,7 @@ std::string format_threads(const std::vector<ReviewEvent>& events) {
 }
 
 std::string format_review_events(const std::vector<ReviewEvent>& events) {
-  Table table(translate_headers({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
+  TextTable table(translate_headers({"TIME", "USER", "WHAT", "ABOUT", "TEXT"}));
   for (const ReviewEvent& event : events) {
     if (event.action == "comment") continue;
     table.add_row(make_row(event.time, event.user, translate_term("event", event.action),
@@ -348,7 +348,7 @@ std::string next_command_hint(const ChangeRequestWithContent& details) {
 
 Result<> show_change(Session& session, const ChangeOptions& options) {
   TRY(const auto details, session.call(contract::kReadChangeRequest, {options.number}));
-  if (details.request.status == "open" && session.output_format == OutputFormat::table) session.notices = next_command_hint(details);
+  if (details.request.status == "open" && session.output_format == OutputFormat::table) session.notice_text = next_command_hint(details);
   return session.print(details.json, [&] { return format_change_request(details); });
 }
 
@@ -446,7 +446,7 @@ Result<> publish_request_now(Session& session, const contract::PublishChangeRequ
   TRY(const http::ClientResponse response, session.call(api_client::make_request(contract::kPublishChangeRequest, body)));
   if (response.status != contract::kRolloutStartedResponse.status) {
     TRY(const auto committed, api_client::parse_response(contract::kPublishChangeRequestNow, response));
-    return await_and_print_commit(session, committed);
+    return wait_and_print_commit_result(session, committed);
   }
   TRY(const auto request, api_client::parse_response(contract::kPublishChangeRequestLater, response));
   api_client::ParsedResponse<contract::CommitResponse> commit{};
@@ -460,7 +460,7 @@ Result<> publish_request_now(Session& session, const contract::PublishChangeRequ
                                 .sha256 = {},
                                 .deleted = config.remove});
   }
-  return await_and_print_commit(session, std::move(commit));
+  return wait_and_print_commit_result(session, std::move(commit));
 }
 
 Result<> publish_change(Session& session, const ChangeOptions& options) {
@@ -501,7 +501,7 @@ void add_content_options(CLI::App& command, ChangeOptions& options) {
       ->allow_extra_args(false)
       ->type_name("CONFIG");
   command.add_option("--format", options.format, "With --file: format of the content")
-      ->check(one_of(format_names()))
+      ->check(one_of(supported_format_names()))
       ->type_name("FORMAT");
   command.add_flag("--secret", options.secret, "With --file: make the config secret");
   add_allow_empty_flag(command, options.allow_empty);

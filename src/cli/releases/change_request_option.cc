@@ -75,7 +75,7 @@ Result<EditableContent> EditableContentLoader::load(const ConfigAddress& address
       request_ = static_cast<const contract::ChangeRequestWithContent&>(request);
     }
   }
-  EditableContent content{.content = published ? published->content : "", .masked = published && published->masked};
+  EditableContent content{.content = published ? published->content : "", .masked = published && published->is_masked};
   if (!request_) return content;
   const auto config = std::ranges::find(request_->configs, address, &contract::ProposedConfigDetails::address);
   if (config == request_->configs.end()) return content;

@@ -76,7 +76,7 @@ Result<> run_draft_save(Session& session, const DraftOptions& options) {
                                                        .force = options.force,
                                                        .precondition = {format_etag(options.if_match), {}}})));
   if (draft.problem)
-    session.notices =
+    session.notice_text =
         tr("warning: the draft cannot be published as is: {}", localize_error(draft.problem->error));
   report_warnings(session, draft.address, draft.warnings);
   return session.print(draft.json, [&] {
@@ -124,8 +124,8 @@ Result<> list_drafts(Session& session, const DraftOptions& options) {
   return session.print_list(
       drafts, translate_headers({"CONFIG", "FORMAT", "FROM RELEASE", "REVISION", "SIZE", "AUTHOR", "TIME"}),
       [](const Draft& draft) {
-        return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision, format_size(draft.size),
-                     draft.author, draft.time);
+        return make_row(draft.address, to_string(draft.format), draft.base_release, draft.revision, format_size(draft.size_bytes),
+                     draft.author, draft.saved_at);
       },
       tr("no drafts"));
 }
@@ -134,7 +134,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
   TRY(const ConfigAddress address, parse_config_address(options.address));
   const contract::PublishConfigRequest config{.address = address,
                                          .comment = options.message,
-                                         .content_source = contract::kFromDraft,
+                                         .content_source = contract::kContentSourceDraft,
                                          .draft_revision = options.draft_revision,
                                          .force = options.force,
                                          .precondition = {format_etag(options.if_match), {}}};
@@ -144,7 +144,7 @@ Result<> publish_draft(Session& session, const DraftOptions& options) {
     return print_release_preview(session, tr("publish the draft of {}", options.address), address, draft);
   }
   TRY(const auto outcome, session.call(contract::kPublishConfig, config));
-  return await_and_print_publish(session, outcome);
+  return wait_and_print_publish_result(session, outcome);
 }
 
 // Publishes the current drafts in one revision.
@@ -172,7 +172,7 @@ Result<> publish_drafts(Session& session, const DraftOptions& options) {
     TRYV(session.confirm(action));
   }
   TRY(const auto outcome, session.call(contract::kWriteConfigs, writes));
-  return await_and_print_commit(session, outcome);
+  return wait_and_print_commit_result(session, outcome);
 }
 
 Result<> propose_drafts(Session& session, const DraftOptions& options) {
@@ -228,7 +228,7 @@ void add_draft_command(CLI::App& root, Session& session) {
   command
       ->add_option("--format", options->format,
                    "Format; default: the config's current format, or inferred from its name")
-      ->check(one_of(format_names()))
+      ->check(one_of(supported_format_names()))
       ->type_name("FORMAT");
   add_if_match_option(*command, options->if_match, "Only if the draft is still at this revision");
   command

@@ -122,7 +122,7 @@ Result<> report_linked_configs(Session& session, const ConfigAddress& address, c
 
 Result<http::ClientResponse> read_gray_content(Session& session, const ConfigAddress& address, const std::string& name) {
   return session.call(
-      api_client::make_request(contract::kReadConfig, {.address = address, .gray_name = name, .value_mode = contract::kEncryptedValues}));
+      api_client::make_request(contract::kReadConfig, {.address = address, .gray_name = name, .value_mode = contract::kValueModeEncrypted}));
 }
 
 Result<> check_gray_change(Session& session, const GrayOptions& options, const contract::PutGrayReleaseRequest& change,
@@ -192,7 +192,7 @@ Result<> list_gray(Session& session, const GrayOptions& options) {
   }
   return session.print(found.json.at("items"), [&]() -> std::string {
     if (found.items.empty()) return tr("no gray releases\n");
-    Table table(translate_headers({"CONFIG", "NAME", "FOR", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
+    TextTable table(translate_headers({"CONFIG", "NAME", "FOR", "INSTANCES", "NEXT", "STARTED", "STARTED BY", "AUTHOR", "COMMENT"}));
     for (const GrayReleaseResponse& gray : found.items) {
       table.add_row(make_row(gray.address, gray.name, format_gray_reach(gray), format_state_counts(gray.states), format_next_step(gray), gray.started_at,
                       gray.started_by, gray.author, gray.comment));
@@ -226,7 +226,7 @@ Result<> promote_gray(Session& session, const GrayOptions& options) {
   }
   TRY(const auto promoted, session.call(contract::kPromoteGrayRelease, end));
   report_linked_configs(session, promoted.grouped_configs);
-  return print_release(session, promoted,
+  return print_publish_result(session, promoted,
                        tr("promoted {}: release {}, revision {} (the gray release {})\n", promoted.address,
                                   promoted.release_number, promoted.revision, options.name));
 }
@@ -250,7 +250,7 @@ Result<> abandon_gray(Session& session, const GrayOptions& options) {
 void add_gray_options(CLI::App& command, GrayOptions& options) {
   add_targeting_options(command, options.targeting);
   command.add_option("--format", options.format, "Content format; default: the config's current format")
-      ->check(one_of(format_names()))
+      ->check(one_of(supported_format_names()))
       ->type_name("FORMAT");
   command.add_option("-m,--message", options.message, "Reason for the change, recorded in the history")
       ->type_name("TEXT");

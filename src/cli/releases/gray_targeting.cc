@@ -24,7 +24,7 @@ Result<contract::Percent> parse_percent_option(std::string text) {
   const double percent = std::strtod(text.c_str(), &end);
   if (text.empty() || *end != '\0' || !(percent > 0 && percent <= 100))
     return usage_error(
-        tr("{} is not a valid percentage: use a number up to 100, such as 20 or 12.5", quote(text)));
+        tr("{} is not a valid percentage: use a number up to 100, such as 20 or 12.5", quote_for_message(text)));
   TRY(const std::uint32_t slots, percent_to_slots(percent));
   return contract::Percent{slots};
 }
@@ -68,7 +68,7 @@ Result<contract::StepPlan> parse_step_plan(const std::vector<std::string>& steps
       } else {
         return usage_error(tr(
             "{} is not a valid step: use percentages, after an optional number of instances, such as 1,10%,100%",
-            quote(step)));
+            quote_for_message(step)));
       }
     }
   }

@@ -154,8 +154,8 @@ Result<> submit_change_request(Session& session, const ChangeRequestPlan& plan, 
 Result<> dry_run_change_request(Session& session, const ChangeRequestPlan& plan) {
   if (!plan.has_changes) return {};
   if (!plan.is_empty()) return session.send_dry_run(build_submit_request(plan));
-  if (!session.notices.empty()) session.notices += '\n';
-  session.notices +=
+  if (!session.notice_text.empty()) session.notice_text += '\n';
+  session.notice_text +=
       tr("change request {} would be withdrawn, because nothing is left to change", plan.number);
   return {};
 }

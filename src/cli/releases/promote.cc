@@ -68,7 +68,7 @@ std::string shell_quote_key(const std::string& key) {
 }
 
 // Asks for each missing value in the target. An empty answer is an error.
-Result<> prompt_for_missing_values(const PromotionResponse& planned, contract::PromotionRequest::Values& values) {
+Result<> prompt_for_missing_values(const PromotionResponse& planned, contract::PromotionRequest::ValueOverrides& values) {
   for (const auto& [config, key, in_source] : planned.missing) {
     const bool is_secret = in_source == kSecretMask || classify_value(key, in_source) == ValueKind::secret;
     TRY(const std::string value, prompt_line(tr("{} of {}: ", key, config), is_secret));
@@ -111,7 +111,7 @@ struct PromotionCounts {
   std::size_t changed = 0, unchanged = 0, deleted = 0;
 };
 
-PromotionCounts add_promotion_rows(Table& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
+PromotionCounts add_promotion_rows(TextTable& table, const std::vector<PromotedConfig>& configs, const PromoteOptions& options) {
   const bool prune = options.prune;
   PromotionCounts counts;
   for (const PromotedConfig& config : configs) {
@@ -273,12 +273,12 @@ Result<> print_promotion(Session& session, const PromoteOptions& options,
   const bool needs_request = saved && !proposes && needs_change_request(session, options.to, configs).value_or(false);
   const bool has_others = !session.dry_run && report_other_drafts(session, options, promotion);
   return session.print(promotion.json, [&] {
-    Table table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED")});
+    TextTable table({tr("CONFIG"), tr("KEY"), options.to, tr("PROMOTED")});
     const PromotionCounts counts = add_promotion_rows(table, configs, options);
     // Not fitted to the terminal, which could cut off the difference.
     std::string out = table.row_count() == 0 ? "" : table.render();
     for (const PromotedConfig& config : configs)
-      out += render_diff(config.diff);
+      out += render_diff_for_terminal(config.diff);
     out += format_retained_values(options, configs);
     for (const contract::MissingValue& missing : promotion.missing) {
       const std::string key = shell_quote_key(missing.key);

@@ -32,7 +32,7 @@ constexpr std::string_view kRolloutStoppedDetails = R"({"stopped":true})";
 // A prefix of all its configs. requires: it has one
 std::string common_address_prefix(const RolloutStatus& rollout) {
   std::string common = rollout.configs.front().address;
-  for (const RolloutStatus::Config& entry : rollout.configs)
+  for (const RolloutStatus::ConfigRelease& entry : rollout.configs)
     common.erase(std::ranges::mismatch(common, entry.address).in1, common.end());
   return common;
 }
@@ -64,7 +64,7 @@ std::string describe_rollout_progress(Session& session, const RolloutStatus& rol
 std::string describe_instance_refusals(Session& session, const RolloutStatus& rollout) {
   std::string lines;
   std::size_t count = 0;
-  contract::InstanceFilter filter{.prefix = common_address_prefix(rollout), .page = {.limit = PageRequest::kMaxItems}};
+  contract::InstanceFilter filter{.prefix = common_address_prefix(rollout), .page = {.limit = PageRequest::kMaxLimit}};
   do {
     const auto page = session.call(contract::kListInstances, filter);
     if (!page) break;

@@ -19,14 +19,14 @@ void add_no_wait_flag(CLI::App& command, Session& session);
 Result<> wait_for_rollout(Session& session, RolloutStatus& rollout);
 // Exit status 3. Inline, because config-center-agent has none of these commands.
 inline bool is_rollout_stopped_error(const Error& error) {
-  return error_details(error).contains("stopped");
+  return parse_error_details(error).contains("stopped");
 }
 
 // Gives a config of a response the release that the rollout has made of it, if any.
 template <class Config>
 void update_release_from_rollout(const RolloutStatus& rollout, Config& config) {
   if (config.release_number != 0 || rollout.phase != RolloutStatus::Phase::published) return;
-  for (const RolloutStatus::Config& entry : rollout.configs) {
+  for (const RolloutStatus::ConfigRelease& entry : rollout.configs) {
     if (entry.address != config.address) continue;
     config.release_number = entry.release_number;
     config.revision = rollout.revision;

@@ -16,8 +16,8 @@ void warn_about_stale_drafts(Session& session, const std::vector<Draft>& drafts,
   for (const Draft& draft : drafts)
     if (draft.author == caller->name && is_in_scope(draft.address)) stale.push_back(draft.address);
   if (stale.empty()) return;
-  if (!session.notices.empty()) session.notices += '\n';
-  session.notices += tr_plural(
+  if (!session.notice_text.empty()) session.notice_text += '\n';
+  session.notice_text += tr_plural(
       stale.size(), "you have an older draft of {}; to discard it: config-center draft discard CONFIG",
       "you have older drafts of {}; to discard one: config-center draft discard CONFIG", format_list(stale));
 }

@@ -36,12 +36,12 @@ Result<ProposedConfig> to_proposed_config(ProposedConfigSummary summary) {
 RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& configs) {
   using T = ChangeRequest;
   return make_record(
-      TypeTag<T>(), {}, member<&T::number>("number").schema(kMinimumOneSchema), member<&T::environment>("environment"),
+      TypeTag<T>(), {}, member<&T::number>("number").schema(kPositiveIntegerSchema), member<&T::environment>("environment"),
       member<&T::title>("title"), member<&T::description>("description"),
       member<&T::status>("status").schema(R"({"enum": ["open", "sent_back", "published", "withdrawn"]})"),
       member<&T::author>("author", "The user who opened it"), member<&T::created_at>("created"),
       member<&T::updated_at>("updated"),
-      member<&T::revision>("revision", "The revision of its contents, for If-Match").schema(kMinimumOneSchema),
+      member<&T::revision>("revision", "The revision of its contents, for If-Match").schema(kPositiveIntegerSchema),
       member<&T::authors>(
           "authors",
           "The users who cannot approve it: they opened it, changed its contents, or created the access key that did"),
@@ -64,7 +64,7 @@ RecordDescriptor describe_change_request(const FieldBuilder<ChangeRequest>& conf
       member<&T::reviewers>("reviewers", "The users who are asked for a review").omit_empty(),
       member<&T::published_revision>("published_revision", "The revision in which its configs were published")
           .omit_empty()
-          .schema(kMinimumOneSchema),
+          .schema(kPositiveIntegerSchema),
       configs, ignored_member<&T::events>());
 }
 
@@ -78,7 +78,7 @@ std::string change_request_example(std::string_view extra_members) {
 
 template <auto pointer>
 auto change_request_path_param() {
-  return path_param<pointer>("number", "The number of the change request", "12").schema(kMinimumOneSchema);
+  return path_param<pointer>("number", "The number of the change request", "12").schema(kPositiveIntegerSchema);
 }
 
 Result<> validate_change_request_item(const ChangeRequestItem& item) {
@@ -134,12 +134,12 @@ RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
           .omit_empty(),
       member<&T::insufficient_approvers>("lacks_approvers", "true: fewer users can approve it than it needs. Not in lists")
           .omit_empty(),
-      member<&T::release_number>("version", "The release with which it was published").omit_empty().schema(kMinimumOneSchema),
+      member<&T::release_number>("version", "The release with which it was published").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::draft_revision>(
           "draft_revision",
           "The revision of the draft with this content. It follows corrections, and is removed by the publish")
           .omit_empty()
-          .schema(kMinimumOneSchema));
+          .schema(kPositiveIntegerSchema));
 }
 
 ProposedConfigSummary to_proposed_config_summary(const ProposedConfig& config) {
@@ -211,10 +211,10 @@ RecordDescriptor describe(TypeTag<ReviewEvent> tag) {
                                          "gray", "gray_hold", "gray_abandon", "fail", "publish", "withdraw"]})"),
       member<&T::revision>("revision", "The revision of the contents at that time"), member<&T::text>("text").omit_empty(),
       member<&T::address>("key", "The config to which a comment refers").omit_empty(),
-      member<&T::line>("line", "The line of its new content at that time").omit_empty().schema(kMinimumOneSchema),
-      member<&T::id>("id", "Unique in the change request").omit_empty().schema(kMinimumOneSchema),
-      member<&T::thread>("thread", "For a reply: the id of the first comment").omit_empty().schema(kMinimumOneSchema),
-      member<&T::current_line>("current_line", "Where the line is in the current content").omit_empty().schema(kMinimumOneSchema),
+      member<&T::line>("line", "The line of its new content at that time").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::id>("id", "Unique in the change request").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::thread>("thread", "For a reply: the id of the first comment").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::current_line>("current_line", "Where the line is in the current content").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::outdated>("outdated", "true: the line was changed since, or the config was removed from the request")
           .omit_empty(),
       member<&T::quote>("quote", "The text of the line at that time").omit_empty(),
@@ -258,7 +258,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
       member<&T::draft_revision>("draft_revision",
                         "Use the content of the draft, if it still has this revision. The draft is kept until the "
                         "change request is published.")
-          .schema(kMinimumOneSchema),
+          .schema(kPositiveIntegerSchema),
       member<&T::format>("format").with_codec(optional_format_codec()),
       member<&T::remove>("delete", "Delete the config instead").omit_empty(),
       member<&T::expected_revision>("if_match", "The expected revision of the config; 0: it must not exist"),
@@ -351,10 +351,10 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
           .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
       member<&T::text>("text", "Required for comment and send_back").omit_empty(),
       member<&T::address>("key", "The config to which the comment refers").omit_empty(),
-      member<&T::line>("line", "The line of its new content").schema(kMinimumOneSchema),
+      member<&T::line>("line", "The line of its new content").schema(kPositiveIntegerSchema),
       member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
           .omit_empty()
-          .schema(kMinimumOneSchema),
+          .schema(kPositiveIntegerSchema),
       member<&T::configs>("configs",
                           "For approve: the configs that the user has seen. The approval counts only for these, even "
                           "if the user has since been granted a role. Absent: all that the user may read now")

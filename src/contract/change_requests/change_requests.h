@@ -61,7 +61,7 @@ struct ChangeRequestWithContent {
   ChangeRequest request;  // clients get its configs and events only as the following members
   std::vector<ProposedConfigDetails> configs;
   std::vector<ReviewEvent> events;
-  std::optional<KeySummary> summary{};
+  std::optional<KeyDiffSummary> summary{};
   std::vector<std::string> possible_approvers{};
 };
 RecordDescriptor describe(TypeTag<ChangeRequestWithContent>);
@@ -157,7 +157,7 @@ inline constexpr Operation<ChangeRequestQuery, Page<ChangeRequestResponse>> kLis
      .tag = "Change requests",
      .summary = "List change requests, latest first",
      .features = kConsistency,
-     .successes = {{{200, "The requests, each with the configs whose drafts the caller may read"}}}}};
+     .responses = {{{200, "The requests, each with the configs whose drafts the caller may read"}}}}};
 
 inline constexpr Operation<NewChangeRequest, ChangeRequestResponse> kOpenChangeRequest{
     {.method = Method::post,
@@ -167,10 +167,10 @@ inline constexpr Operation<NewChangeRequest, ChangeRequestResponse> kOpenChangeR
      .summary = "Open a change request",
      .description = "The contents are validated as for publishing. Requires permission to edit drafts there.",
      .features = kMutation | kPipeline,
-     .successes = {{{201, "The change request is open; nothing is published"},
+     .responses = {{{201, "The change request is open; nothing is published"},
                     {200,
                      "A request with these contents was sent back and is not reopened; or a pipeline has one open"}}},
-     .extra_errors = {404, 412}}};
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ChangeRequestNumber, ChangeRequestWithContent> kReadChangeRequest{
     {.path = "/v1/change-requests/{number}",
@@ -178,8 +178,8 @@ inline constexpr Operation<ChangeRequestNumber, ChangeRequestWithContent> kReadC
      .tag = "Change requests",
      .summary = "Read a change request with its differences, comments and reviews",
      .features = kConsistency,
-     .successes = {{{200, "The change request"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The change request"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<ChangeRequestUpdate, ChangeRequestResponse> kUpdateChangeRequest{
     {.method = Method::put,
@@ -189,8 +189,8 @@ inline constexpr Operation<ChangeRequestUpdate, ChangeRequestResponse> kUpdateCh
      .summary = "Update a change request, or request another review",
      .description = "{} changes nothing and requests another review.",
      .features = kMutation | kPipeline,
-     .successes = {{{200, "The change request; if it was sent back, it is open again"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The change request; if it was sent back, it is open again"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ReviewRequest, ChangeRequestResponse> kReviewChangeRequest{
     {.method = Method::post,
@@ -202,8 +202,8 @@ inline constexpr Operation<ReviewRequest, ChangeRequestResponse> kReviewChangeRe
          "An approval counts for the configs that the user may publish, unless the user has opened or changed "
          "the request. Access keys cannot approve.",
      .features = kIdempotencyKey,
-     .successes = {{{200, "The change request"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The change request"}}},
+     .extra_statuses = {404, 412}}};
 
 // Raw, since it has two responses: Committed, or with `publish_at`, `gray` or a rollout a ChangeRequestResponse.
 inline constexpr Operation<PublishChangeRequest, RawResponse> kPublishChangeRequest{
@@ -213,12 +213,12 @@ inline constexpr Operation<PublishChangeRequest, RawResponse> kPublishChangeRequ
      .tag = "Change requests",
      .summary = "Publish a change request in one commit, now or at a scheduled time",
      .features = kIdempotencyKey | kEmergency,
-     .successes = {{{.status = 200, .description = "All configs were published", .response_codec = default_codec<CommitResponse>},
+     .responses = {{{.status = 200, .description = "All configs were published", .response_codec = default_codec<CommitResponse>},
                     {.status = 202,
                      .description = "The change request is rolling out, has gray releases, or is scheduled. A "
                                     "scheduled one is published at that time if all rules permit it then.",
                      .response_codec = default_codec<ChangeRequestResponse>}}},
-     .extra_errors = {404, 412}}};
+     .extra_statuses = {404, 412}}};
 // The same for clients, by the response that they expect.
 inline constexpr auto kPublishChangeRequestNow = Operation<PublishChangeRequest, CommitResponse>(kPublishChangeRequest);
 inline constexpr auto kPublishChangeRequestLater =
@@ -231,7 +231,7 @@ inline constexpr Operation<ChangeRequestNumber, ChangeRequestResponse> kUnschedu
      .tag = "Change requests",
      .summary = "Cancel the schedule of a change request",
      .features = kIdempotencyKey,
-     .successes = {{{200, "The change request"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The change request"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

@@ -38,7 +38,7 @@ inline constexpr Operation<Empty, ListBackupsResponse> kListBackups{
      .tag = "Node",
      .summary = "List the backups, and the time of the next one",
      .features = kConsistency,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The backups in the storage that is configured on this node, latest first; those of other "
                      "clusters and of copies follow"}}}}};
 

@@ -18,8 +18,8 @@ RecordDescriptor describe(TypeTag<EncryptionKeyUsage> tag) {
       member<&T::archived_count>("archived", "Contents and values in the archive"));
 }
 
-RecordDescriptor describe(TypeTag<ObserverKeys> tag) {
-  using T = ObserverKeys;
+RecordDescriptor describe(TypeTag<ObserverKeyStatus> tag) {
+  using T = ObserverKeyStatus;
   return make_record(tag, {.name = "ObserverKeys"}, member<&T::node>("node"),
                 member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
                 member<&T::has_voter_key>("has_key_of_voters",

@@ -18,19 +18,19 @@ struct EncryptionKeyUsage {
 };
 RecordDescriptor describe(TypeTag<EncryptionKeyUsage>);
 
-struct ObserverKeys {
+struct ObserverKeyStatus {
   NodeId node;
   std::vector<std::string> environments;
   bool has_voter_key = false;
 };
-RecordDescriptor describe(TypeTag<ObserverKeys>);
+RecordDescriptor describe(TypeTag<ObserverKeyStatus>);
 
 struct EncryptionStatus {
   std::uint64_t key_count = 0;
   bool uses_current_key = false, old_keys_retired = false;
   std::vector<EncryptionKeyUsage> key_usage{};
   std::string archive_error{};
-  std::vector<ObserverKeys> observers{};
+  std::vector<ObserverKeyStatus> observers{};
 };
 RecordDescriptor describe(TypeTag<EncryptionStatus>);
 
@@ -42,7 +42,7 @@ inline constexpr Operation<Empty, EncryptionStatus> kReadEncryption{
      .description = "Counts what each key encrypts, in the state and in the archive. Available only on voters. "
                     "Requires `operate`.",
      .features = kConsistency,
-     .successes = {{{200, "The encryption of secret configs"}}}}};
+     .responses = {{{200, "The encryption of secret configs"}}}}};
 
 inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryption{
     {.method = Method::post,
@@ -55,7 +55,7 @@ inline constexpr Operation<Empty, EncryptionStatus> kRotateEncryption{
                     "security.previous_encryption_key. The leader then encrypts everything again, and deletes the old "
                     "keys. Copies of SEALED(…) values outside config-center become invalid. Requires `operate`.",
      .features = kIdempotencyKey,
-     .successes = {{{200, "The encryption of secret configs"}}},
-     .extra_errors = {408, 413}}};
+     .responses = {{{200, "The encryption of secret configs"}}},
+     .extra_statuses = {408, 413}}};
 
 }  // namespace cc::contract

@@ -33,7 +33,7 @@ inline constexpr Operation<Empty, RawResponse> kIsAlive{
      .tag = "Node",
      .summary = "Check whether the process is running",
      .auth = AuthPolicy::none,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The process is running",
                      {},
                      {},
@@ -46,7 +46,7 @@ inline constexpr Operation<ReadinessRequest, RawResponse> kIsReady{
      .tag = "Node",
      .summary = "Check whether the node can serve reads, or accept changes",
      .auth = AuthPolicy::none,
-     .successes = {{{200, "Ready", {}, {}, R"({"text/plain": {"schema": {"type": "string"}, "example": "ok\n"}})"},
+     .responses = {{{200, "Ready", {}, {}, R"({"text/plain": {"schema": {"type": "string"}, "example": "ok\n"}})"},
                     {503,
                      "Not ready: send requests to another node",
                      "Retry-After",
@@ -64,7 +64,7 @@ inline constexpr Operation<Empty, HealthReport> kReadHealth{
      .tag = "Node",
      .summary = "Show all health checks of the node",
      .auth = AuthPolicy::none,
-     .successes =
+     .responses =
          {{{200, "Reads are possible"},
            {503,
             "Reads are impossible",

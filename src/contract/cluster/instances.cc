@@ -17,12 +17,12 @@ Result<> validate_instance_report(const InstanceReport& report) {
   return {};
 }
 
-std::string format_reported_state(ReportedState report) {
-  return report == ReportedState::refused ? "refused" : report == ReportedState::applying ? "applying" : "applied";
+std::string format_reported_state(ReportedApplyState report) {
+  return report == ReportedApplyState::refused ? "refused" : report == ReportedApplyState::applying ? "applying" : "applied";
 }
 
-Result<ReportedState> parse_reported_state(const std::string& name) {
-  for (const ReportedState state : {ReportedState::applied, ReportedState::refused, ReportedState::applying}) {
+Result<ReportedApplyState> parse_reported_state(const std::string& name) {
+  for (const ReportedApplyState state : {ReportedApplyState::applied, ReportedApplyState::refused, ReportedApplyState::applying}) {
     if (name == format_reported_state(state)) return state;
   }
   return fail(errors::ReportStateUnknown{.value = name});
@@ -30,9 +30,9 @@ Result<ReportedState> parse_reported_state(const std::string& name) {
 
 }  // namespace
 
-const Codec& get_codec(TypeTag<ReportedState>) {
-  return converting_codec<ReportedState, std::string, format_reported_state, parse_reported_state>(
-      [](json::object& named_schemas) { return enum_schema(named_schemas, {}, {}, {"applied", "refused", "applying"}); });
+const Codec& get_codec(TypeTag<ReportedApplyState>) {
+  return converting_codec<ReportedApplyState, std::string, format_reported_state, parse_reported_state>(
+      [](json::object& named_schemas) { return make_enum_schema(named_schemas, {}, {}, {"applied", "refused", "applying"}); });
 }
 
 const Codec& get_codec(TypeTag<InstanceState>) {

@@ -15,7 +15,7 @@
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<InstanceState>);
-const Codec& get_codec(TypeTag<ReportedState>);
+const Codec& get_codec(TypeTag<ReportedApplyState>);
 RecordDescriptor describe(TypeTag<InstanceStateCounts>);
 // The description of a member "filling".
 inline constexpr std::string_view kWarmingUpDescription =
@@ -94,7 +94,7 @@ struct InstanceReport {
   static constexpr std::size_t kMaxConfigs = 1000;
   static constexpr std::size_t kMaxReasonBytes = 300;  // bytes; the node cuts a longer one
 
-  ReportedState state = ReportedState::applied;  // applying, applied or refused
+  ReportedApplyState state = ReportedApplyState::applied;  // applying, applied or refused
   std::string reason{};
   std::vector<ReportedConfig> configs{};
 };
@@ -114,7 +114,7 @@ inline constexpr Operation<InstanceFilter, InstancePage> kListInstances{
      .summary = "List the instances of configs, with their releases and states",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The programs that wait at any node, or have read within 15 minutes, for configs that the "
                      "caller may read"}}}}};
 
@@ -125,7 +125,7 @@ inline constexpr Operation<InstanceCountsRequest, InstanceCountsResponse> kCount
      .summary = "Count the instances of a config, by release, application and state",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};
+     .responses = {{{200, "The numbers for all nodes; none if the caller may not read the config"}}}}};
 
 inline constexpr Operation<InstanceReport, Empty> kReportInstance{
     {.method = Method::post,
@@ -136,7 +136,7 @@ inline constexpr Operation<InstanceReport, Empty> kReportInstance{
      .description = "Send it with the credential with which the instance reads, and with its name or address in the "
                     "header X-Config-Instance. The node keeps the report in memory: repeat it about once a minute.",
      .auth = AuthPolicy::allow_anonymous_read,
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{204, "The report was recorded"}}}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{204, "The report was recorded"}}}}};
 
 }  // namespace cc::contract

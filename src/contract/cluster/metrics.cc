@@ -26,7 +26,7 @@ json::object metric_series_schema(json::object&) {
 const Codec& metric_series_codec() {
   static const Codec kCodec = [] {
     Codec codec = get_codec(TypeTag<decltype(MetricSamples::series)>());
-    codec.schema = metric_series_schema;
+    codec.make_schema = metric_series_schema;
     return codec;
   }();
   return kCodec;

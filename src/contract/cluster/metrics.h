@@ -52,8 +52,8 @@ inline constexpr Operation<MetricsRequest, MetricSamples> kRecentMetrics{
      .description = "For several nodes, requests, errors and watchers are sums. disk_free_bytes is the lowest value of "
                     "a node, and the other series have the highest.",
      .features = kConsistency,
-     .successes = {{{200,
+     .responses = {{{200,
                      "For each series one sample every step_seconds, oldest first; null if nothing was measured"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

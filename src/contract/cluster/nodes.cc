@@ -26,7 +26,7 @@ json::object node_id_schema(json::object& named_schemas) {
 const Codec& leader_id_codec() {
   static const Codec kCodec = [] {
     Codec codec = get_codec(TypeTag<NodeId>());
-    codec.schema = [](json::object& named_schemas) {
+    codec.make_schema = [](json::object& named_schemas) {
       return json::object{
           {"anyOf", json::array{json::object{{"type", "integer"}, {"const", 0}}, node_id_schema(named_schemas)}}};
     };
@@ -55,7 +55,7 @@ const Codec& get_codec(TypeTag<NodeId>) {
       .kind = Codec::Kind::string_or_number,
       .encode = [](const void* value) { return cc::to_json(*static_cast<const NodeId*>(value)); },
       .decode = decode_node_id,
-      .schema = node_id_schema};
+      .make_schema = node_id_schema};
   return kCodec;
 }
 

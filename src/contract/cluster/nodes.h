@@ -109,7 +109,7 @@ inline constexpr Operation<NodeStatusRequest, NodeStatus> kReadCluster{
      .tag = "Node",
      .summary = "Show the state of this node and its cluster",
      .features = kConsistency,
-     .successes = {{{200, "The node"}}}}};
+     .responses = {{{200, "The node"}}}}};
 
 inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddNode{
     {.method = Method::post,
@@ -117,8 +117,8 @@ inline constexpr Operation<AddMemberRequest, ClusterStatus> kAddNode{
      .id = "addNode",
      .tag = "Node",
      .summary = "Add a node to the cluster",
-     .successes = {{{200, "The node is in the cluster, or was already"}}},
-     .extra_errors = {409}}};
+     .responses = {{{200, "The node is in the cluster, or was already"}}},
+     .extra_statuses = {409}}};
 
 // This and the transfer repair a cluster whose nodes cannot catch up. The leader checks both.
 inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
@@ -127,8 +127,8 @@ inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
      .id = "changeNode",
      .tag = "Node",
      .summary = "Make a node a voter or an observer",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200,
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200,
                      "The membership was changed; a new voter is joining until it has caught up",
                      {},
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
@@ -137,7 +137,7 @@ inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
           "membership": "voter", "leads": false, "reachable": true, "match": 57,
           "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "observer",
           "leads": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveNode{
     {.method = Method::delete_,
@@ -145,14 +145,14 @@ inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveNode{
      .id = "removeNode",
      .tag = "Node",
      .summary = "Remove a node from the cluster permanently",
-     .successes = {{{200,
+     .responses = {{{200,
                      "The node was removed",
                      {},
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
           "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "leads": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLeadership{
     {.method = Method::post,
@@ -160,8 +160,8 @@ inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLe
      .id = "transferLeadership",
      .tag = "Node",
      .summary = "Transfer leadership to another node",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200,
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200,
                      "The new leader is active",
                      {},
                      R"({"node_id": 1, "role": "follower", "leader_id": 2, "term": 3, "stale": false,
@@ -169,6 +169,6 @@ inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLe
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
           "membership": "voter", "leads": true}, {"node": 3, "address": "10.0.0.3:7848",
           "membership": "voter", "leads": false}]})"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -24,8 +24,8 @@ RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint> tag) {
                 member<&T::revision>("revision"), member<&T::error>("trouble").omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<ProjectionStatus::Connections> tag) {
-  using T = ProjectionStatus::Connections;
+RecordDescriptor describe(TypeTag<ProjectionStatus::ConnectionCounts> tag) {
+  using T = ProjectionStatus::ConnectionCounts;
   return make_record(tag, {}, member<&T::open>("open"), member<&T::in_use>("in_use"));
 }
 
@@ -48,10 +48,10 @@ RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
           .schema(R"({"minimum": 0})"),
       member<&T::is_writer>("writing", "Whether this node writes the copy, as the leader does"),
       member<&T::endpoints>("endpoints", "The servers, as seen by this node"),
-      member<&T::batches>(
+      member<&T::batch_count>(
           "batches", "The number of batches written since this node started; the following counters also start then"),
-      member<&T::errors>("errors"), member<&T::connects>("connects"),
-      member<&T::rewinds>("went_back", "How often the copy was found to have lost data"),
+      member<&T::error_count>("errors"), member<&T::connect_count>("connects"),
+      member<&T::rewind_count>("went_back", "How often the copy was found to have lost data"),
       member<&T::connections>("connections"),
       member<&T::error>("trouble", "Why the copy is not progressing; absent if it is").omit_empty());
 }

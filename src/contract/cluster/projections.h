@@ -12,7 +12,7 @@
 namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint>);
-RecordDescriptor describe(TypeTag<ProjectionStatus::Connections>);
+RecordDescriptor describe(TypeTag<ProjectionStatus::ConnectionCounts>);
 RecordDescriptor describe(TypeTag<ProjectionStatus>);
 
 struct ArchivePosition {
@@ -43,8 +43,8 @@ inline constexpr Operation<Empty, ProjectionStatus> kReadArchive{
      .id = "readArchive",
      .tag = "Node",
      .summary = "Show the state of the archive",
-     .successes = {{{200, "The state as seen by this node"}}},
-     .extra_errors = {404},
+     .responses = {{{200, "The state as seen by this node"}}},
+     .extra_statuses = {404},
      .excluded_statuses = {403, 504}}};
 
 inline constexpr Operation<VerifyArchiveRequest, VerifyArchiveResponse> kVerifyArchive{
@@ -53,8 +53,8 @@ inline constexpr Operation<VerifyArchiveRequest, VerifyArchiveResponse> kVerifyA
      .tag = "Node",
      .summary = "Compare a part of the node's data with the archive",
      .description = "Requires `operate`. Each request compares one part; continue with the end of the previous one.",
-     .successes = {{{200, "The compared data, and a description of each difference"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The compared data, and a description of each difference"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<Empty, Empty> kRebuildArchive{
     {.method = Method::post,
@@ -63,8 +63,8 @@ inline constexpr Operation<Empty, Empty> kRebuildArchive{
      .tag = "Node",
      .summary = "Write all data of the nodes to the archive again",
      .description = "Requires `operate`. The leader does this; data that only the archive has is kept.",
-     .successes = {{{202, "The leader will write the data"}}},
-     .extra_errors = {404, 408, 413}}};
+     .responses = {{{202, "The leader will write the data"}}},
+     .extra_statuses = {404, 408, 413}}};
 
 inline constexpr Operation<Empty, ProjectionStatus> kReadEdge{
     {.path = "/v1/edge",
@@ -72,14 +72,14 @@ inline constexpr Operation<Empty, ProjectionStatus> kReadEdge{
      .tag = "Node",
      .summary = "Show the state of the copy in Redis",
      .features = kConsistency,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The state of the copy",
                      {},
                      R"({"revision": 42, "lag_revisions": 0, "lag_seconds": 0.0, "writing": true,
           "endpoints": [{"address": "10.0.0.21:6379", "role": "primary", "revision": 42}],
           "batches": 17, "errors": 0, "connects": 1, "went_back": 0, "connections": {"open": 1,
           "in_use": 1}})"}}},
-     .extra_errors = {404},
+     .extra_statuses = {404},
      .excluded_statuses = {403}}};
 
 }  // namespace cc::contract

@@ -23,7 +23,7 @@ std::vector<PlaintextSecret> to_plaintext_secrets(const std::vector<TextMatch>& 
 
 RecordDescriptor describe(TypeTag<PlaintextSecret> tag) {
   return make_record(tag, {.name = "PlainSecret"}, member<&PlaintextSecret::key>("key"),
-                member<&PlaintextSecret::line>("line").schema(kMinimumOneSchema));
+                member<&PlaintextSecret::line>("line").schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {

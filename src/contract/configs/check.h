@@ -37,8 +37,8 @@ inline constexpr Operation<CheckConfigRequest, CheckConfigResponse> kCheckConfig
      .id = "checkConfig",
      .tag = "Configs",
      .summary = "Validate content without saving it",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {
          {{200,
            "The format, and the problems of the content. Errors prevent publishing, warnings do not: common parsers "
            "read the content differently or refuse it, or it is blank (which requires empty=true)."}}}}};

@@ -10,7 +10,7 @@ namespace {
 
 std::string format_point_in_time(const PointInTime& point) {
   if (const auto* const revision = std::get_if<Revision>(&point)) return std::to_string(*revision);
-  if (const auto* const time = std::get_if<Timestamp>(&point)) return format_time(*time);
+  if (const auto* const time = std::get_if<Timestamp>(&point)) return format_timestamp(*time);
   return {};
 }
 
@@ -21,7 +21,7 @@ Result<PointInTime> parse_point_in_time(std::string_view text) {
     TRY(const Revision revision, parse_uint(text, "revision"));
     return revision;
   }
-  TRY(const Timestamp time, parse_time(text));
+  TRY(const Timestamp time, parse_timestamp(text));
   return text.contains('.') ? time : time + std::chrono::milliseconds(999);
 }
 
@@ -62,9 +62,9 @@ std::string_view to_string(DiffKind kind) noexcept {
       return "left_only";
     case DiffKind::right_only:
       return "right_only";
-    case DiffKind::keys:
+    case DiffKind::keys_changed:
       return "keys";
-    case DiffKind::text:
+    case DiffKind::text_changed:
       return "text";
     case DiffKind::hidden:
       return "hidden";
@@ -99,7 +99,7 @@ RecordDescriptor describe(TypeTag<ConfigDiff> tag) {
           "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
           "in a different text. other: contents that are not compared, such as a secret text. hidden: a secret config "
           "that the caller may not see."),
-      member<&T::left_release>("left_version").schema(kMinimumOneSchema), member<&T::right_release>("right_version").schema(kMinimumOneSchema),
+      member<&T::left_release>("left_version").schema(kPositiveIntegerSchema), member<&T::right_release>("right_version").schema(kPositiveIntegerSchema),
       member<&T::keys>("keys"));
 }
 

@@ -34,8 +34,8 @@ RecordDescriptor describe(TypeTag<CompareRequest>);
 enum class DiffKind {
   left_only,
   right_only,
-  keys,    // in `keys`
-  text,    // same keys and values, but another order, comments or layout
+  keys_changed,    // in `keys_changed`
+  text_changed,    // same keys and values, but another order, comments or layout
   other,   // secret XML or text, or contents that were not compared
   hidden,  // the caller may not see the content, and therefore not whether it differs
 };
@@ -44,7 +44,7 @@ const Codec& get_codec(TypeTag<DiffKind>);
 
 struct KeyDiff {
   std::string key;
-  std::optional<std::string> left, right;  // values; kMask for secret configs; absent if there is no such key
+  std::optional<std::string> left, right;  // values; kSecretMask for secret configs; absent if there is no such key
   std::string item_name{};                      // see ChangedKey::item_name
   bool moved = false;                      // `left_release` and `right_release` are the keys of a list item or a document
 };
@@ -77,7 +77,7 @@ inline constexpr Operation<CompareRequest, CompareResponse> kCompare{
          "are paired by their identity. XML and text are compared by lines. Values of "
          "secret configs are masked; without permission to see them, the response does not show whether they differ.",
      .features = kConsistency,
-     .successes = {{{200, "The differences"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The differences"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -10,7 +10,7 @@ namespace cc::contract {
 namespace {
 
 Result<> validate_content_source(const PublishConfigRequest& config) {
-  if (config.content_source && *config.content_source != kFromDraft) return fail(errors::FromIsNotDraft{});
+  if (config.content_source && *config.content_source != kContentSourceDraft) return fail(errors::FromIsNotDraft{});
   if (!config.content_source && config.draft_revision) return fail(errors::DraftRevisionWithoutFrom{});
   return {};
 }
@@ -21,7 +21,7 @@ const RecordDescriptor& config_write_descriptor() {
       make_record(TypeTag<T>(), {}, member<&T::address>("key", "environment/application/cluster/name"),
              member<&T::content>("content", "The content to publish"),
              member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
-                 .schema(kMinimumOneSchema),
+                 .schema(kPositiveIntegerSchema),
              member<&T::format>("format").with_codec(optional_format_codec()),
              member<&T::remove>("delete", "Delete the config instead").omit_empty(),
              member<&T::if_match>("if_match", "The expected revision of the config; 0: it must not exist"),
@@ -76,8 +76,8 @@ RecordDescriptor describe(TypeTag<Page<ConfigInfo>> tag) {
   using T = Page<ConfigInfo>;
   return make_record(
       tag, make_page_metadata(get_descriptor<ConfigInfo>()), member<&T::items>("items"),
-      member<&T::next>("next", "The cursor for the next page").omit_empty(),
-      member<&T::remaining>(
+      member<&T::next_cursor>("next", "The cursor for the next page").omit_empty(),
+      member<&T::unscanned_count>(
           "remaining",
           "A content search can end a page early, even with no items. This is the number of configs left to search")
           .omit_empty(),
@@ -107,7 +107,7 @@ RecordDescriptor describe(TypeTag<ListConfigsRequest> tag) {
 RecordDescriptor describe(TypeTag<TextMatch> tag) {
   using T = TextMatch;
   return make_record(
-      tag, {.name = "Match"}, member<&T::line>("line").schema(kMinimumOneSchema),
+      tag, {.name = "Match"}, member<&T::line>("line").schema(kPositiveIntegerSchema),
       member<&T::text>("text", "The line, at most 200 characters of it; absent for secret configs and passwords")
           .omit_empty(),
       member<&T::key>("key", "The key in the document, if the line has only one").omit_empty());
@@ -137,8 +137,8 @@ RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
 RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
   using T = ReadConfigRequest;
   return make_record(
-      tag, {}, flattened_member<&T::address>(address_path_params()),
-      query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kMinimumOneSchema),
+      tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+      query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
       query_param<&T::gray_name>(
           "gray",
           "The content of this gray release, which requires permission to read drafts; main: the content published for "
@@ -166,7 +166,7 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
 RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
   using T = PublishConfigRequest;
   return with_validator<T, validate_content_source>(make_record(
-      tag, {}, flattened_member<&T::address>(address_path_params()), raw_body<&T::content>(), comment_query_param<&T::comment>(),
+      tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(), comment_query_param<&T::comment>(),
       format_query_param<&T::format>(),
       query_param<&T::secret>("secret",
                            "true: the config is secret. Its content is encrypted in storage, masked for users without "
@@ -177,18 +177,18 @@ RecordDescriptor describe(TypeTag<PublishConfigRequest> tag) {
       query_param<&T::draft_revision>(
           "draft_revision", "With from=draft: the revision of the reviewed draft; 412 if it has been saved again since",
           "44")
-          .schema(kMinimumOneSchema),
+          .schema(kPositiveIntegerSchema),
       allow_empty_query_param<&T::allow_empty>(), force_query_param<&T::force>(), flattened_member<&T::precondition>()));
 }
 
 RecordDescriptor describe(TypeTag<DeleteConfigRequest> tag) {
   using T = DeleteConfigRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()), comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), comment_query_param<&T::comment>(), if_match_header<&T::if_match>());
 }
 
 const Codec& get_codec(TypeTag<ConfigWrite>) {
   return converting_codec<ConfigWrite, json::object, encode_config_write, decode_config_write>(
-      [](json::object& named_schemas) { return record_schema(config_write_descriptor(), named_schemas); });
+      [](json::object& named_schemas) { return make_record_schema(config_write_descriptor(), named_schemas); });
 }
 
 RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
@@ -201,8 +201,8 @@ RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
       member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"), comment_query_param<&T::comment>()));
 }
 
-RecordDescriptor describe(TypeTag<ReadMergedRequest> tag) {
-  using T = ReadMergedRequest;
+RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
+  using T = ReadMergedConfigRequest;
   return make_record(
       tag, {}, environment_path_param<&T::environment>(), application_path_param<&T::application>(),
       cluster_path_param<&T::cluster>(),
@@ -223,8 +223,8 @@ RecordDescriptor describe(TypeTag<ReadMergedRequest> tag) {
           .schema(R"({"enum": ["json", "yaml"]})"));
 }
 
-RecordDescriptor describe(TypeTag<ReadMergedResponse> tag) {
-  using T = ReadMergedResponse;
+RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
+  using T = ReadMergedConfigResponse;
   return make_record(
       tag, {.name = "Merged", .example = R"({"revision": 42, "secret": false, "sources": [
                    "dev/shop/default/application-dev.yml", "dev/shop/default/application.yml",

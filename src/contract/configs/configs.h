@@ -71,7 +71,7 @@ inline constexpr Operation<ListConfigsRequest, Page<ConfigInfo>> kListConfigs{
      .summary = "List and search published configs",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The configs that the caller may read, by address"}}}}};
+     .responses = {{{200, "The configs that the caller may read, by address"}}}}};
 
 struct ReadConfigRequest {
   ConfigAddress address;
@@ -80,13 +80,13 @@ struct ReadConfigRequest {
   std::optional<Revision> after_revision{};
   std::string wait_timeout{}, if_none_match{};
   Revision last_event_id = 0;
-  std::string value_mode{};  // empty, or kEncryptedValues
+  std::string value_mode{};  // empty, or kValueModeEncrypted
   std::string dictionary_hash{}, dictionary_id{};
 };
 RecordDescriptor describe(TypeTag<ReadConfigRequest>);
-inline constexpr const char* kEncryptedValues = "sealed";
+inline constexpr const char* kValueModeEncrypted = "sealed";
 
-inline constexpr SuccessResponse kConfigNotModified{
+inline constexpr ResponseSpec kConfigNotModified{
     304, "The client has the latest release, or no newer one was published in time",
     "ETag X-Config-Revision X-Config-Version X-Config-Missing X-Config-Deleted"};
 
@@ -101,20 +101,20 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                     "line every 15 seconds, which keeps the connection alive.",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{.status = 200,
+     .responses = {{{.status = 200,
                      .description =
                          "The content exactly as it was published, in its own media type. With Accept: "
                          "text/event-stream: the latest release or deletion of the config, first the current one "
                          "unless the client has it, then each new one, as events named published and deleted. Releases "
                          "that were replaced before they could be sent are skipped.",
-                     .headers = "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret "
+                     .header_names = "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret "
                                 "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
-                     .content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
+                     .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
                        "text/event-stream": {"schema": {"type": "string"},
                          "example": "id: 42\nevent: published\ndata: {\"key\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
                     kConfigNotModified}},
-     .extra_errors = {404},
+     .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
 
 inline constexpr Operation<ReadConfigRequest, Empty> kReadConfigHead{
@@ -125,11 +125,11 @@ inline constexpr Operation<ReadConfigRequest, Empty> kReadConfigHead{
      .summary = "Same as GET, without the content",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The config is published",
+     .responses = {{{200, "The config is published",
                      "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret X-Config-Masked "
                      "X-Config-Md5 X-Config-Gray"},
                     kConfigNotModified}},
-     .extra_errors = {404},
+     .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};
 
 struct PublishConfigRequest {
@@ -137,13 +137,13 @@ struct PublishConfigRequest {
   std::string content{}, comment{};
   std::optional<Format> format{};
   std::optional<bool> secret{};
-  std::optional<std::string> content_source{};  // kFromDraft
+  std::optional<std::string> content_source{};  // kContentSourceDraft
   std::optional<Revision> draft_revision{};
   bool allow_empty = false, force = false;
   Precondition precondition{};
 };
 RecordDescriptor describe(TypeTag<PublishConfigRequest>);
-inline constexpr const char* kFromDraft = "draft";
+inline constexpr const char* kContentSourceDraft = "draft";
 
 inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig{
     {.method = Method::put,
@@ -158,8 +158,8 @@ inline constexpr Operation<PublishConfigRequest, PublishResponse> kPublishConfig
          "The content; it is stored unchanged. Empty with from=draft. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
-     .successes = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}, kRolloutStartedResponse}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "A new release of an existing config"}, {201, "The first release of a config"}, kRolloutStartedResponse}},
+     .extra_statuses = {404, 412}}};
 
 struct DeleteConfigRequest {
   ConfigAddress address;
@@ -174,8 +174,8 @@ inline constexpr Operation<DeleteConfigRequest, DeleteConfigResponse> kDeleteCon
      .tag = "Configs",
      .summary = "Delete a config",
      .features = kMutation | kEmergency,
-     .successes = {{{200, "The config was deleted; watchers are notified"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The config was deleted; watchers are notified"}}},
+     .extra_statuses = {404, 412}}};
 
 // Has exactly one of content, draft_revision and remove.
 struct ConfigWrite {
@@ -204,17 +204,17 @@ inline constexpr Operation<WriteConfigsRequest, CommitResponse> kWriteConfigs{
      .tag = "Configs",
      .summary = "Publish and delete several configs in one commit, or none",
      .features = kMutation | kPipeline | kEmergency,
-     .successes = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRolloutStartedResponse}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "All changes were made in one commit; unchanged configs were skipped"}, kRolloutStartedResponse}},
+     .extra_statuses = {404, 412}}};
 
-struct ReadMergedRequest {
+struct ReadMergedConfigRequest {
   std::string environment, application, cluster;
   std::optional<std::string> profiles{}, configs{}, output_format{};
   bool resolve_placeholders = false;
 };
-RecordDescriptor describe(TypeTag<ReadMergedRequest>);
+RecordDescriptor describe(TypeTag<ReadMergedConfigRequest>);
 
-struct ReadMergedResponse {
+struct ReadMergedConfigResponse {
   Revision revision = 0;
   bool secret = false;
   std::vector<std::string> sources{};
@@ -222,9 +222,9 @@ struct ReadMergedResponse {
   std::optional<std::string> document{};
   std::vector<std::string> omitted_configs{};
 };
-RecordDescriptor describe(TypeTag<ReadMergedResponse>);
+RecordDescriptor describe(TypeTag<ReadMergedConfigResponse>);
 
-inline constexpr Operation<ReadMergedRequest, ReadMergedResponse> kReadMerged{
+inline constexpr Operation<ReadMergedConfigRequest, ReadMergedConfigResponse> kReadMerged{
     {.path = "/v1/merged/{env}/{app}/{cluster}",
      .id = "readMerged",
      .tag = "Configs",
@@ -234,7 +234,7 @@ inline constexpr Operation<ReadMergedRequest, ReadMergedResponse> kReadMerged{
                     "that is missing in the cluster is taken from the cluster default. Lists are not merged: the first "
                     "source that has one provides all of it.",
      .features = kConsistency,
-     .successes = {{{200, "The keys and values"}}}}};
+     .responses = {{{200, "The keys and values"}}}}};
 
 struct EncryptValueRequest {
   std::string environment, application, value;
@@ -255,11 +255,11 @@ inline constexpr Operation<EncryptValueRequest, EncryptValueResponse> kEncryptVa
      .description = "The response is a text that represents the value in configs of this application and environment. "
                     "Readers with permission to see secret configs there get the config with the value; all others get "
                     "this text. Requires permission to save drafts there.",
-     .if_stale = StaleNodePolicy::serve_stale,
+     .stale_policy = StaleNodePolicy::serve_stale,
      .raw_body_spec = R"({"description": "The value, UTF-8 text of at most 16 KiB. Other content types are accepted, too.",
        "required": true, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "correct horse"}}})",
-     .successes = {{{200, "The text for the config"}}},
+     .responses = {{{200, "The text for the config"}}},
      .excluded_statuses = {504}}};
 
 struct DecryptValueRequest {
@@ -279,8 +279,8 @@ inline constexpr Operation<DecryptValueRequest, DecryptValueResponse> kDecryptVa
      .tag = "Configs",
      .summary = "Decrypt a single value of a config",
      .description = "Requires the permission reveal for this application and environment. It is audited.",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "The value"}}},
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "The value"}}},
      .excluded_statuses = {504}}};
 
 }  // namespace cc::contract

@@ -13,8 +13,8 @@ RecordDescriptor describe(TypeTag<Draft> tag) {
                 member<&T::address>("key"), member<&T::format>("format"), ignored_member<&T::content>(),
                 member<&T::base_release>("base_version", "The release on which the draft is based; 0: none"),
                 member<&T::revision>("revision", "The revision of the commit that saved the draft"),
-                member<&T::size>("size"), md5_member<&T::md5>(),
-                member<&T::author>("author", "The user who saved it last"), member<&T::time>("time"),
+                member<&T::size_bytes>("size"), md5_member<&T::md5>(),
+                member<&T::author>("author", "The user who saved it last"), member<&T::saved_at>("time"),
                 member<&T::secret>("secret", "Present if publishing the draft makes the config secret").omit_empty());
 }
 
@@ -23,12 +23,12 @@ RecordDescriptor describe(TypeTag<ListDraftsRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ReadDraftRequest> tag) {
-  return make_record(tag, {}, flattened_member<&ReadDraftRequest::address>(address_path_params()), if_none_match_header<&ReadDraftRequest::if_none_match>());
+  return make_record(tag, {}, flattened_member<&ReadDraftRequest::address>(address_path_descriptor()), if_none_match_header<&ReadDraftRequest::if_none_match>());
 }
 
 RecordDescriptor describe(TypeTag<SaveDraftRequest> tag) {
   using T = SaveDraftRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()), raw_body<&T::content>(), format_query_param<&T::format>(),
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(), format_query_param<&T::format>(),
                 query_param<&T::base_release>("base_version",
                                            "The release on which the content is based; default: the latest. A draft is "
                                            "not published if the config has changed since that release.",
@@ -50,7 +50,7 @@ RecordDescriptor describe(TypeTag<SaveDraftResponse> tag) {
 
 RecordDescriptor describe(TypeTag<DiscardDraftRequest> tag) {
   using T = DiscardDraftRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()), force_query_param<&T::force>(), if_match_header<&T::if_match>());
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), force_query_param<&T::force>(), if_match_header<&T::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DiscardDraftResponse> tag) {

@@ -25,7 +25,7 @@ inline constexpr Operation<ListDraftsRequest, Page<Draft>> kListDrafts{
      .tag = "Drafts",
      .summary = "List drafts",
      .features = kConsistency,
-     .successes = {{{200, "The drafts that the caller may read, by address"}}}}};
+     .responses = {{{200, "The drafts that the caller may read, by address"}}}}};
 
 struct ReadDraftRequest {
   ConfigAddress address;
@@ -35,7 +35,7 @@ RecordDescriptor describe(TypeTag<ReadDraftRequest>);
 
 inline constexpr std::string_view kDraftHeaders =
     "ETag X-Config-Revision X-Config-Base-Version X-Config-Format X-Config-Secret X-Config-Masked X-Config-Md5";
-inline constexpr SuccessResponse kDraftNotModified{304, "The client has the current draft",
+inline constexpr ResponseSpec kDraftNotModified{304, "The client has the current draft",
                                            "ETag X-Config-Revision X-Config-Base-Version"};
 
 inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
@@ -44,13 +44,13 @@ inline constexpr Operation<ReadDraftRequest, RawResponse> kReadDraft{
      .tag = "Drafts",
      .summary = "Read the draft of a config",
      .features = kConsistency,
-     .successes = {{{.status = 200,
+     .responses = {{{.status = 200,
                      .description = "The content as it was saved",
-                     .headers = kDraftHeaders,
-                     .content = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
+                     .header_names = kDraftHeaders,
+                     .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"}})"},
                     kDraftNotModified}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<ReadDraftRequest, Empty> kReadDraftHead{
     {.method = Method::head,
@@ -59,8 +59,8 @@ inline constexpr Operation<ReadDraftRequest, Empty> kReadDraftHead{
      .tag = "Drafts",
      .summary = "Same as GET, without the content",
      .features = kConsistency,
-     .successes = {{{200, "The draft exists", kDraftHeaders}, kDraftNotModified}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The draft exists", kDraftHeaders}, kDraftNotModified}},
+     .extra_statuses = {404}}};
 
 struct SaveDraftRequest {
   ConfigAddress address;
@@ -94,8 +94,8 @@ inline constexpr Operation<SaveDraftRequest, SaveDraftResponse> kSaveDraft{
          "The content. It can be invalid; the response shows whether it is valid. Other content types are accepted, too.",
        "required": false, "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"},
          "example": "pool:\n  size: 20\n"}}})",
-     .successes = {{{200, "The draft was saved; clients see it only after it is published"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The draft was saved; clients see it only after it is published"}}},
+     .extra_statuses = {404, 412}}};
 
 struct DiscardDraftRequest {
   ConfigAddress address;
@@ -117,7 +117,7 @@ inline constexpr Operation<DiscardDraftRequest, DiscardDraftResponse> kDiscardDr
      .tag = "Drafts",
      .summary = "Discard the draft of a config",
      .features = kIdempotencyKey,
-     .successes = {{{200, "The draft was discarded; the published config is unchanged"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The draft was discarded; the published config is unchanged"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

@@ -2,8 +2,8 @@
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<EnvironmentKeys> tag) {
-  using T = EnvironmentKeys;
+RecordDescriptor describe(TypeTag<EnvironmentKeyPatterns> tag) {
+  using T = EnvironmentKeyPatterns;
   return make_record(tag, {}, member<&T::application>("application"), member<&T::patterns>("patterns"),
                 ignored_member<&T::revision>());
 }

@@ -9,12 +9,12 @@
 
 namespace cc::contract {
 
-RecordDescriptor describe(TypeTag<EnvironmentKeys>);
+RecordDescriptor describe(TypeTag<EnvironmentKeyPatterns>);
 
 struct EnvironmentKeysResponse {
   std::vector<std::string> patterns;            // for all applications
   bool is_default = true;                        // `patterns` are the defaults
-  std::vector<EnvironmentKeys> applications{};  // applications with their own patterns, by name
+  std::vector<EnvironmentKeyPatterns> applications{};  // applications with their own patterns, by name
 };
 RecordDescriptor describe(TypeTag<EnvironmentKeysResponse>);
 
@@ -33,7 +33,7 @@ inline constexpr Operation<Empty, EnvironmentKeysResponse> kReadEnvironmentKeys{
                     "text, and `!` excludes keys. The last matching pattern decides; those of an "
                     "application come after those for all applications. Upper and lower case, `-` and `_` are ignored.",
      .features = kConsistency,
-     .successes = {{{200, "The patterns, of the applications that the caller may read"}}}}};
+     .responses = {{{200, "The patterns, of the applications that the caller may read"}}}}};
 
 inline constexpr Operation<PutEnvironmentKeysRequest, EnvironmentKeysResponse> kPutEnvironmentKeys{
     {.method = Method::put,
@@ -42,7 +42,7 @@ inline constexpr Operation<PutEnvironmentKeysRequest, EnvironmentKeysResponse> k
      .tag = "Places",
      .summary = "Set the environment-specific keys",
      .features = kMutation,
-     .successes = {{{200, "All current patterns"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "All current patterns"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -15,8 +15,8 @@ Result<> validate_explain_request(const ExplainKeyRequest& request) {
 
 }  // namespace
 
-RecordDescriptor describe(TypeTag<LastChange> tag) {
-  using T = LastChange;
+RecordDescriptor describe(TypeTag<ChangeAttribution> tag) {
+  using T = ChangeAttribution;
   return make_record(
       tag, {.name = "LastChange", .description = "The release that gave a key or a line its present content"},
       member<&T::unknown_reason>(
@@ -66,7 +66,7 @@ RecordDescriptor describe(TypeTag<KeySource> tag) {
   return make_record(
       tag, {.name = "KeySource", .description = "A key in one config"},
       member<&T::config>("config", "environment/application/cluster/name"),
-      member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor").schema(kMinimumOneSchema),
+      member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor").schema(kPositiveIntegerSchema),
       member<&T::release_number>("version", "For a gray release: the release on which it is based"),
       member<&T::gray_name>("gray", "The gray release that has this content").omit_empty(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
@@ -135,14 +135,14 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
 
 RecordDescriptor describe(TypeTag<BlameRequest> tag) {
   using T = BlameRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()),
-                query_param<&T::release_number>("version", "Default: the published release").schema(kMinimumOneSchema));
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+                query_param<&T::release_number>("version", "Default: the published release").schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<BlameHunk> tag) {
   using T = BlameHunk;
-  return make_record(tag, {.name = "BlamedLines"}, member<&T::first_line>("line", "The first line").schema(kMinimumOneSchema),
-                member<&T::line_count>("count", "The number of lines").schema(kMinimumOneSchema),
+  return make_record(tag, {.name = "BlamedLines"}, member<&T::first_line>("line", "The first line").schema(kPositiveIntegerSchema),
+                member<&T::line_count>("count", "The number of lines").schema(kPositiveIntegerSchema),
                 member<&T::change_index>("change", "The index in changes"));
 }
 

@@ -12,7 +12,7 @@
 namespace cc::contract {
 
 // The release that gave a key or a line its present content.
-struct LastChange {
+struct ChangeAttribution {
   // Not empty: that release was not found. The others then say since when the content is known to be unchanged, and
   // name no person.
   std::string unknown_reason{};
@@ -26,9 +26,9 @@ struct LastChange {
   std::string source{};  // as in ReleaseInfo
   std::string gray_name{};
 };
-RecordDescriptor describe(TypeTag<LastChange>);
+RecordDescriptor describe(TypeTag<ChangeAttribution>);
 
-// The values of LastChange::unknown_reason.
+// The values of ChangeAttribution::unknown_reason.
 inline constexpr const char* kHistoryDeleted = "history_deleted";
 inline constexpr const char* kHistoryUnavailable = "history_unavailable";
 inline constexpr const char* kHistoryTooLong = "history_too_long";
@@ -89,7 +89,7 @@ struct ExplainKeyResponse {
 
   std::string key;
   std::optional<KeySource> source{};
-  std::optional<LastChange> last_change{}, origin{};
+  std::optional<ChangeAttribution> last_change{}, origin{};
   std::optional<std::string> previous_value{};
   std::vector<KeySource> overridden{};
   std::vector<std::string> configs{}, omitted_configs{};
@@ -111,7 +111,7 @@ inline constexpr Operation<ExplainKeyRequest, ExplainKeyResponse> kExplainKey{
                     "a read of an instance. Without key, it lists all keys, with the inherited values beside the "
                     "application's own.",
      .features = kConsistency,
-     .successes = {{{200, "The explanation, even if the key has no value"}}}}};
+     .responses = {{{200, "The explanation, even if the key has no value"}}}}};
 
 struct BlameRequest {
   ConfigAddress address;
@@ -126,7 +126,7 @@ RecordDescriptor describe(TypeTag<BlameHunk>);
 
 struct BlameResponse {
   ReleaseNumber release_number = 0;
-  std::vector<LastChange> changes{};
+  std::vector<ChangeAttribution> changes{};
   std::vector<BlameHunk> hunks{};
 };
 RecordDescriptor describe(TypeTag<BlameResponse>);
@@ -140,7 +140,7 @@ inline constexpr Operation<BlameRequest, BlameResponse> kBlameConfig{
                     "its comment does not count. Other lines are compared as text. A secret config requires the "
                     "permission reveal.",
      .features = kConsistency,
-     .successes = {{{200, "The releases, and their lines"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The releases, and their lines"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -73,13 +73,13 @@ struct ImportResponse {
 };
 RecordDescriptor describe(TypeTag<ImportResponse>);
 
-inline constexpr std::string_view kZipContent = R"({
+inline constexpr std::string_view kZipContentSpec = R"({
   "application/zip": {"schema": {"type": "string", "format": "binary"}},
   "application/octet-stream": {"schema": {"type": "string", "format": "binary"}}})";
-inline constexpr std::string_view kZipBody = R"({"required": true,
+inline constexpr std::string_view kZipBodySpec = R"({"required": true,
   "description": "The zip. Other content types are accepted, too.",
   "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}}}})";
-inline constexpr SuccessResponse kImportSuccess{200, "All changes were published in one commit; unchanged configs were skipped"};
+inline constexpr ResponseSpec kImportSuccess{200, "All changes were published in one commit; unchanged configs were skipped"};
 
 inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
     {.path = "/v1/export/{env}",
@@ -88,13 +88,13 @@ inline constexpr Operation<EnvironmentRef, RawResponse> kExportEnvironment{
      .summary = "Export an environment",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200,
+     .responses = {{{200,
                      "A zip with the published configs that the caller may read, as <application>/<cluster>/<name>. "
                      "Its file .config-center.json contains their formats and revisions, and which ones are secret.",
                      {},
                      {},
-                     kZipContent}}},
-     .extra_errors = {404, 413}}};
+                     kZipContentSpec}}},
+     .extra_statuses = {404, 413}}};
 
 inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplication{
     {.path = "/v1/export/{env}/{app}",
@@ -103,13 +103,13 @@ inline constexpr Operation<ExportApplicationRequest, RawResponse> kExportApplica
      .summary = "Export an application in an environment",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200,
+     .responses = {{{200,
                      "A zip with the published configs that the caller may read, as <cluster>/<name>. Its file "
                      ".config-center.json contains their formats and revisions, and which ones are secret.",
                      {},
                      {},
-                     kZipContent}}},
-     .extra_errors = {404, 413}}};
+                     kZipContentSpec}}},
+     .extra_statuses = {404, 413}}};
 
 inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvironment{
     {.method = Method::post,
@@ -121,9 +121,9 @@ inline constexpr Operation<ImportEnvironmentRequest, ImportResponse> kImportEnvi
          "The body is a zip with <application>/<cluster>/<name>, and optionally with the file .config-center.json of "
          "an export, which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
      .features = kIdempotencyKey | kEmergency | kPipeline,
-     .raw_body_spec = kZipBody,
-     .successes = {kImportSuccess, kRolloutStartedResponse},
-     .extra_errors = {404, 412}}};
+     .raw_body_spec = kZipBodySpec,
+     .responses = {kImportSuccess, kRolloutStartedResponse},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportApplication{
     {.method = Method::post,
@@ -135,8 +135,8 @@ inline constexpr Operation<ImportApplicationRequest, ImportResponse> kImportAppl
          "The body is a zip with <cluster>/<name>, and optionally with the file .config-center.json of an export, "
          "which contains formats, revisions and which configs are secret; or an export of Nacos or Apollo.",
      .features = kIdempotencyKey | kEmergency | kPipeline,
-     .raw_body_spec = kZipBody,
-     .successes = {kImportSuccess, kRolloutStartedResponse},
-     .extra_errors = {404, 412}}};
+     .raw_body_spec = kZipBodySpec,
+     .responses = {kImportSuccess, kRolloutStartedResponse},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

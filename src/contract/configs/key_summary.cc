@@ -13,8 +13,8 @@ RecordDescriptor describe(TypeTag<KeyChangeSummary> tag) {
                 member<&T::config_address>("config", "The address of the config, if only one has this change").omit_empty());
 }
 
-RecordDescriptor describe(TypeTag<KeySummary> tag) {
-  using T = KeySummary;
+RecordDescriptor describe(TypeTag<KeyDiffSummary> tag) {
+  using T = KeyDiffSummary;
   return make_record(tag, {.name = "KeySummary", .description = "The changed keys of several configs"},
                 member<&T::keys>("keys", "Changes that affect the most configs come first"),
                 member<&T::omitted_key_count>("more_keys", "The number of further changes"),

@@ -7,6 +7,6 @@
 namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<KeyChangeSummary>);
-RecordDescriptor describe(TypeTag<KeySummary>);
+RecordDescriptor describe(TypeTag<KeyDiffSummary>);
 
 }  // namespace cc::contract

@@ -24,7 +24,7 @@ auto mapped_name_path_param() {
 const Codec& get_codec(TypeTag<MappingKind>) {
   return converting_codec<MappingKind, std::string, [](MappingKind kind) { return to_string(kind); }, parse_mapping_kind>(
       [](json::object& named_schemas) {
-        return enum_schema(named_schemas, "MappingKind", {}, enum_names(MappingKind::consul_datacenter));
+        return make_enum_schema(named_schemas, "MappingKind", {}, enum_names(MappingKind::consul_datacenter));
       });
 }
 

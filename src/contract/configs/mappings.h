@@ -73,7 +73,7 @@ inline constexpr Operation<Empty, ListMappingsResponse> kListMappings{
      .description = "Mappings to places and configs in which the caller may read nothing are omitted. A caller who may "
                     "edit drafts gets all mappings of dataIds, because an import needs them.",
      .features = kConsistency,
-     .successes = {{{200, "All mappings, by kind and name"}}}}};
+     .responses = {{{200, "All mappings, by kind and name"}}}}};
 
 inline constexpr Operation<Mapping, PutMappingResponse> kPutMapping{
     {.method = Method::put,
@@ -83,8 +83,8 @@ inline constexpr Operation<Mapping, PutMappingResponse> kPutMapping{
      .summary = "Map a name that clients of Nacos, Spring or Consul send",
      .description = kMappingChangeDescription,
      .features = kMutation | kEmergency,
-     .successes = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The mapping was changed"}, {201, "The mapping was created"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<DeleteMappingRequest, DeleteMappingResponse> kDeleteMapping{{.method = Method::delete_,
                                                                        .path = "/v1/mappings/{kind}/{name...}",
@@ -93,7 +93,7 @@ inline constexpr Operation<DeleteMappingRequest, DeleteMappingResponse> kDeleteM
                                                                        .summary = "Delete a mapping",
                                                                        .description = kMappingChangeDescription,
                                                                        .features = kMutation | kEmergency,
-                                                                       .successes = {{{200, "Deleted"}}},
-                                                                       .extra_errors = {404}}};
+                                                                       .responses = {{{200, "Deleted"}}},
+                                                                       .extra_statuses = {404}}};
 
 }  // namespace cc::contract

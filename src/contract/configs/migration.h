@@ -35,7 +35,7 @@ inline constexpr Operation<ListMigratedConfigsRequest, Page<MigratedConfig>> kLi
      .tag = "Moving",
      .summary = "List the configs that came from other products",
      .features = kConsistency,
-     .successes = {{{200, "Those whose drafts the caller may read, by key"}}}}};
+     .responses = {{{200, "Those whose drafts the caller may read, by key"}}}}};
 
 inline constexpr Operation<ListImportMarksRequest, Page<ImportMark>> kListImportMarks{
     {.path = "/v1/migration/marks",
@@ -43,7 +43,7 @@ inline constexpr Operation<ListImportMarksRequest, Page<ImportMark>> kListImport
      .tag = "Moving",
      .summary = "List the finished steps of migrations",
      .features = kConsistency,
-     .successes = {{{200, "The marks, by name"}}}}};
+     .responses = {{{200, "The marks, by name"}}}}};
 
 inline constexpr Operation<PutImportMarksRequest, Empty> kPutImportMarks{
     {.method = Method::put,
@@ -54,6 +54,6 @@ inline constexpr Operation<PutImportMarksRequest, Empty> kPutImportMarks{
      .description = "A repeated migration skips these steps, so it does not bring back a user, a role or a draft that "
                     "was deleted here. Other marks stay.",
      .features = kMutation,
-     .successes = {{{204, "The marks are stored"}}}}};
+     .responses = {{{204, "The marks are stored"}}}}};
 
 }  // namespace cc::contract

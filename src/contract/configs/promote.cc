@@ -7,7 +7,7 @@
 namespace cc::contract {
 namespace {
 
-using PromotedValues = PromotionRequest::Values;
+using PromotedValues = PromotionRequest::ValueOverrides;
 
 // The maps of the library refuse null.
 Result<PromotedValues> decode_promoted_values(const json::object& input) {
@@ -34,8 +34,8 @@ RecordDescriptor describe(TypeTag<PromotionChangeRequest> tag) {
           "number",
           "Change this change request instead of opening a new one: it has the drafts and `configs` afterwards")
           .omit_empty()
-          .schema(kMinimumOneSchema),
-      member<&T::if_match>("if_match", "The expected revision of its contents").schema(kMinimumOneSchema), flattened_member<&T::edit>());
+          .schema(kPositiveIntegerSchema),
+      member<&T::if_match>("if_match", "The expected revision of its contents").schema(kPositiveIntegerSchema), flattened_member<&T::edit>());
 }
 
 RecordDescriptor describe(TypeTag<PromotionRequest> tag) {
@@ -94,7 +94,7 @@ const Codec& get_codec(TypeTag<PromotionOutcome>) {
 
 RecordDescriptor describe(TypeTag<TargetChange> tag) {
   using T = TargetChange;
-  return make_record(tag, {}, member<&T::release_number>("version").schema(kMinimumOneSchema), member<&T::author>("author"),
+  return make_record(tag, {}, member<&T::release_number>("version").schema(kPositiveIntegerSchema), member<&T::author>("author"),
                 member<&T::time>("time"), member<&T::emergency>("emergency"));
 }
 
@@ -122,8 +122,8 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
           "new: the config does not exist in the target. keys: values differ. text: only comments or layout "
           "differ. hidden: a secret config that is not promoted, because the caller lacks the permission "
           "`reveal`. target_only: the source has no such config; it is not changed."),
-      member<&T::secret>("secret"), member<&T::source_release>("from_version").schema(kMinimumOneSchema),
-      member<&T::target_release>("version", "The published release in the target; absent: none").schema(kMinimumOneSchema),
+      member<&T::secret>("secret"), member<&T::source_release>("from_version").schema(kPositiveIntegerSchema),
+      member<&T::target_release>("version", "The published release in the target; absent: none").schema(kPositiveIntegerSchema),
       member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
       member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"), ignored_member<&T::missing>(),
       member<&T::retained_values>(

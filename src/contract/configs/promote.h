@@ -20,13 +20,13 @@ struct PromotionChangeRequest {
 RecordDescriptor describe(TypeTag<PromotionChangeRequest>);
 
 struct PromotionRequest {
-  using Values = std::map<std::string, std::optional<std::string>, std::less<>>;  // see PromotionRules::values
+  using ValueOverrides = std::map<std::string, std::optional<std::string>, std::less<>>;  // see PromotionRules::values
 
   std::string from, to;
   std::vector<std::string> configs{};  // empty: all
   std::vector<std::string> keys{};     // patterns (documents/keys/key_patterns.h); empty: all keys of each config
   std::vector<std::string> overwrite_keys{}, keep_keys{};  // see PromotionRules; like `values`, optionally as CONFIG:KEY
-  Values values{};
+  ValueOverrides values{};
   bool dry_run = false;  // the service follows Call::dry_run
   bool force = false, with_diff = false;
   std::optional<PromotionChangeRequest> change_request{};
@@ -118,7 +118,7 @@ inline constexpr Operation<PromotionRequest, PromotionResponse> kPromote{
                     "the response of a dry run. All drafts are saved in one commit, or none. 412 if another user has a "
                     "draft there, unless `force` is set, and if `fingerprint` is outdated.",
      .features = kIdempotencyKey,
-     .successes = {{{200, "The changes that were made, or would be made"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The changes that were made, or would be made"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

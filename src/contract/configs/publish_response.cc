@@ -34,7 +34,7 @@ json::object validation_failure_schema(json::object& named_schemas) {
         "required": ["line", "column", "reason"], "properties": {"line": {"type": "integer", "minimum": 1},
           "column": {"type": "integer", "minimum": 1}, "reason": {"type": "string"}}}}}})")
                             .as_object();
-  schema["properties"].at("sentence") = get_codec(TypeTag<WireMessage>()).schema(named_schemas);
+  schema["properties"].at("sentence") = get_codec(TypeTag<WireLocalizedMessage>()).make_schema(named_schemas);
   return schema;
 }
 
@@ -49,7 +49,7 @@ Warning to_warning(const lint::Problem& finding) {
           .suggestion = finding.suggestion,
           .fixable = finding.fix.has_value(),
           .localized = finding.localized_message.transform(
-              [](const LocalizedMessage& localized) { return WireMessage{std::string(localized.reason), localized.values}; })};
+              [](const LocalizedMessage& localized) { return WireLocalizedMessage{std::string(localized.reason), localized.values}; })};
 }
 
 }  // namespace
@@ -65,7 +65,7 @@ const Codec& get_codec(TypeTag<ValidationFailure>) {
 }
 
 RecordDescriptor describe(TypeTag<lint::Interpretation> tag) {
-  return make_record(tag, {}, member<&lint::Interpretation::parsers>("readers"),
+  return make_record(tag, {}, member<&lint::Interpretation::parser_names>("readers"),
                 member<&lint::Interpretation::value>("reads", "What these parsers read, or: refused"));
 }
 
@@ -77,8 +77,8 @@ RecordDescriptor describe(TypeTag<Warning> tag) {
                                 "it looks. For secret configs, the text is omitted."},
                 member<&T::severity>("severity").schema(kSeverities),
                 member<&T::code>("code", "The rule, as in `config-center lint`: yaml-leading-zero"),
-                member<&T::line>("line").schema(kMinimumOneSchema),
-                member<&T::column>("column", "The column, in characters").schema(kMinimumOneSchema),
+                member<&T::line>("line").schema(kPositiveIntegerSchema),
+                member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
                 member<&T::text>("text", kLineTextDescription), member<&T::message>("message"),
                 member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
                 member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("sentence"));
@@ -92,13 +92,13 @@ std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings) {
   return warnings;
 }
 
-RecordDescriptor describe(TypeTag<WireMessage> tag) {
+RecordDescriptor describe(TypeTag<WireLocalizedMessage> tag) {
   return make_record(
       tag,
       {.name = "Sentence",
        .description = "The message in language-independent form: the reason and the values of its error"},
-      member<&WireMessage::reason>("reason", "Names this error, for programs and translations. New releases add reasons"),
-      member<&WireMessage::values>(
+      member<&WireLocalizedMessage::reason>("reason", "Names this error, for programs and translations. New releases add reasons"),
+      member<&WireLocalizedMessage::values>(
           "values",
           R"(The values in the message for this reason: strings, numbers, lists, and causes as {"reason","values"})")
           .schema(R"({"additionalProperties": true})"));
@@ -111,8 +111,8 @@ RecordDescriptor describe(TypeTag<Problem> tag) {
                                  "The rule, as in `config-center lint`: yaml-leading-zero. This, text, readings, write "
                                  "and fixable are present if the problem concerns the content.")
                     .omit_empty(),
-                member<&T::line>("line", "Absent if the problem concerns the whole content").schema(kMinimumOneSchema),
-                member<&T::column>("column", "The column, in characters").schema(kMinimumOneSchema),
+                member<&T::line>("line", "Absent if the problem concerns the whole content").schema(kPositiveIntegerSchema),
+                member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
                 member<&T::text>("text", kLineTextDescription),
                 member<&T::message>("message", "The message, as for publishing"), member<&T::interpretations>("readings"),
                 member<&T::suggestion>("write", kSuggestionDescription), member<&T::fixable>("fixable", kFixableDescription),
@@ -122,7 +122,7 @@ RecordDescriptor describe(TypeTag<Problem> tag) {
 
 Problem make_problem(bool is_error, const Error& error, std::string reason, const std::optional<lint::Problem>& finding) {
   Problem problem{.severity = is_error ? "error" : "warning", .message = error.message, .reason = std::move(reason)};
-  if (!error.reason.empty()) problem.localized = WireMessage{std::string(error.reason), error.values};
+  if (!error.reason.empty()) problem.localized = WireLocalizedMessage{std::string(error.reason), error.values};
   if (!finding) return problem;
   Warning warning = to_warning(*finding);
   problem.severity = std::move(warning.severity);
@@ -150,7 +150,7 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
          "md5": "0cc175b9c0f1b6a831c399e269772661",
          "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"})"},
       member<&T::address>("key"),
-      member<&T::release_number>("version", "Absent while it is rolling out").omit_empty().schema(kMinimumOneSchema),
+      member<&T::release_number>("version", "Absent while it is rolling out").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
       member<&T::unchanged>(
           "unchanged",

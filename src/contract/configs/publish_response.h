@@ -12,7 +12,7 @@
 namespace cc::contract {
 
 // Keywords for FieldBuilder::schema().
-inline constexpr std::string_view kMinimumOneSchema = R"({"minimum": 1})";
+inline constexpr std::string_view kPositiveIntegerSchema = R"({"minimum": 1})";
 
 template <auto pointer>
 auto md5_member() {
@@ -57,11 +57,11 @@ const Codec& get_codec(TypeTag<ValidationFailure>);
 RecordDescriptor describe(TypeTag<lint::Interpretation>);
 
 // The reason and the values of an error.
-struct WireMessage {
+struct WireLocalizedMessage {
   std::string reason;
   json::object values;
 };
-RecordDescriptor describe(TypeTag<WireMessage>);
+RecordDescriptor describe(TypeTag<WireLocalizedMessage>);
 
 // A lint::Problem as it travels.
 struct Warning {
@@ -71,7 +71,7 @@ struct Warning {
   std::vector<lint::Interpretation> interpretations;
   std::string suggestion;
   bool fixable = false;
-  std::optional<WireMessage> localized{};  // of `message`, if it has translations
+  std::optional<WireLocalizedMessage> localized{};  // of `message`, if it has translations
 };
 RecordDescriptor describe(TypeTag<Warning>);
 std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings);
@@ -85,7 +85,7 @@ struct Problem {
   std::optional<std::vector<lint::Interpretation>> interpretations{};
   std::optional<std::string> suggestion{};
   std::optional<bool> fixable{};
-  std::optional<WireMessage> localized{};
+  std::optional<WireLocalizedMessage> localized{};
   std::string reason;  // the message without the config and the position
 };
 RecordDescriptor describe(TypeTag<Problem>);

@@ -64,6 +64,6 @@ inline constexpr Operation<RecentChangesQuery, Page<RecentChange>> kListRecentCh
      .description = "Items and their counts include only the configs that the caller may read. A page has at most 100 "
                     "items. History that only the archive has is not listed.",
      .features = kConsistency,
-     .successes = {{{200, "One item for each revision"}}}}};
+     .responses = {{{200, "One item for each revision"}}}}};
 
 }  // namespace cc::contract

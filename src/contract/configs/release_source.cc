@@ -21,7 +21,7 @@ RecordDescriptor describe(TypeTag<ReleaseSource> tag) {
           .omit_empty());
 }
 
-const Codec& stored_source_codec() {
+const Codec& release_source_codec() {
   return converting_codec<std::string, ReleaseSource, parse_release_source, to_stored_source>();
 }
 

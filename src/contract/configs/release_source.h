@@ -9,12 +9,12 @@
 namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<ReleaseSource>);
-const Codec& stored_source_codec();
+const Codec& release_source_codec();
 
 // For a member with the stored form of a ReleaseSource.
 template <auto pointer>
 auto source_member() {
-  return member<pointer>("source").omit_empty().with_codec(stored_source_codec());
+  return member<pointer>("source").omit_empty().with_codec(release_source_codec());
 }
 
 }  // namespace cc::contract

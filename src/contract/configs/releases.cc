@@ -42,12 +42,12 @@ auto diff_output_query_param() {
 
 RecordDescriptor describe(TypeTag<ReleaseWarning> tag) {
   using T = ReleaseWarning;
-  return make_record(tag, {}, member<&T::code>("code"), member<&T::line>("line").schema(kMinimumOneSchema),
-                member<&T::column>("column").schema(kMinimumOneSchema));
+  return make_record(tag, {}, member<&T::code>("code"), member<&T::line>("line").schema(kPositiveIntegerSchema),
+                member<&T::column>("column").schema(kPositiveIntegerSchema));
 }
 
-std::vector<ReleaseWarning> release_warnings(const ReleaseInfo& release) {
-  return parse_release_warnings(release.warnings);
+std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release) {
+  return parse_release_warnings(release.warnings_json);
 }
 
 RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
@@ -59,22 +59,22 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
       member<&T::revision>("revision", "The revision of the commit"),
       member<&T::deleted>("deleted", "Whether this entry is a deletion"), member<&T::format>("format"),
-      member<&T::secret>("secret"), member<&T::size>("size", "The size of the content in bytes"), md5_member<&T::md5>(),
+      member<&T::secret>("secret"), member<&T::size_bytes>("size", "The size of the content in bytes"), md5_member<&T::md5>(),
       sha256_member<&T::sha256>(), member<&T::author>("author", "The user who published it"),
-      member<&T::comment>("comment", "The comment of the author"), member<&T::time>("time", "The time of the commit"),
+      member<&T::comment>("comment", "The comment of the author"), member<&T::published_at>("time", "The time of the commit"),
       member<&T::rolled_back_from>("rolled_back_from", "For a rollback: the release whose content was published again"),
       member<&T::draft_author>("draft_author", "The author of the draft, if another user published it.").omit_empty(),
-      member<&T::warnings>("warnings", "The warnings when it was published; absent if there were none")
+      member<&T::warnings_json>("warnings", "The warnings when it was published; absent if there were none")
           .omit_empty()
           .with_codec(converting_codec<std::string, std::vector<ReleaseWarning>, parse_release_warnings, serialize_release_warnings>()),
-      member<&T::change_request>("change_request", "The change request with which it was published.")
+      member<&T::change_request_id>("change_request", "The change request with which it was published.")
           .omit_empty()
-          .schema(kMinimumOneSchema),
+          .schema(kPositiveIntegerSchema),
       member<&T::declared_type>(
           "declared_type",
           "The type that Nacos clients get, if it is not the format; `apollo` for a namespace that came from Apollo")
           .omit_empty(),
-      ignored_member<&T::encrypted_data_key>(), source_member<&T::source>(),
+      ignored_member<&T::encrypted_data_key>(), source_member<&T::source_json>(),
       member<&T::emergency_reason>("emergency", "The reason for publishing without approvals or during a freeze time")
           .omit_empty());
 }
@@ -115,8 +115,8 @@ RecordDescriptor describe(TypeTag<DiffResponseLine> tag) {
   return make_record(
       tag, {}, member<&T::kind>("kind").schema(R"({"enum": ["same", "removed", "added"]})"),
       member<&T::text>("text", "The line, without its newline"),
-      member<&T::old_line>("old_line", "The line number, from 1; absent for an added line").omit_empty().schema(kMinimumOneSchema),
-      member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line").omit_empty().schema(kMinimumOneSchema));
+      member<&T::old_line>("old_line", "The line number, from 1; absent for an added line").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::new_line>("new_line", "The line number, from 1; absent for a removed line").omit_empty().schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<DiffResponse> tag) {
@@ -129,26 +129,26 @@ RecordDescriptor describe(TypeTag<DiffResponse> tag) {
 
 RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
   using T = ReleasesQuery;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()),
-                query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kMinimumOneSchema),
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
+                query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
                 diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(), flattened_member<&T::page>());
 }
 
 RecordDescriptor describe(TypeTag<HistoryQuery> tag) {
-  return make_record(tag, {}, flattened_member<&HistoryQuery::address>(address_path_params()), flattened_member<&HistoryQuery::page>());
+  return make_record(tag, {}, flattened_member<&HistoryQuery::address>(address_path_descriptor()), flattened_member<&HistoryQuery::page>());
 }
 
 RecordDescriptor describe(TypeTag<DiffQuery> tag) {
-  return make_record(tag, {}, flattened_member<&DiffQuery::address>(address_path_params()), diff_query_param<&DiffQuery::diff_range>(),
+  return make_record(tag, {}, flattened_member<&DiffQuery::address>(address_path_descriptor()), diff_query_param<&DiffQuery::diff_range>(),
                 diff_output_query_param<&DiffQuery::output_format>());
 }
 
 RecordDescriptor describe(TypeTag<RollBackConfigRequest> tag) {
   using T = RollBackConfigRequest;
-  return make_record(tag, {}, flattened_member<&T::address>(address_path_params()),
+  return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
                 query_param<&T::release_number>("rollback", "The release whose content is published again", "2")
                     .required()
-                    .schema(kMinimumOneSchema),
+                    .schema(kPositiveIntegerSchema),
                 comment_query_param<&T::comment>(), flattened_member<&T::precondition>());
 }
 

@@ -18,7 +18,7 @@ struct ReleaseWarning {
   std::uint64_t line = 0, column = 0;
 };
 RecordDescriptor describe(TypeTag<ReleaseWarning>);
-std::vector<ReleaseWarning> release_warnings(const ReleaseInfo& release);
+std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release);
 
 // The members of a release in all responses.
 RecordDescriptor describe(TypeTag<ReleaseInfo>);
@@ -107,12 +107,12 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
      .summary = "Read the history of a config, one of its releases, or the differences between two",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes =
+     .responses =
          {{{.status = 200,
             .description =
                 "Without parameters: the history, latest first; with version: one release; with diff: the differences",
-            .headers = "X-Config-Source",
-            .content = R"({
+            .header_names = "X-Config-Source",
+            .content_spec = R"({
        "application/json": {
          "schema": {"oneOf": [{"$ref": "#/components/schemas/ReleasePage"},
                               {"$ref": "#/components/schemas/ReleaseWithContent"},
@@ -129,7 +129,7 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
              {"kind": "added", "text": "  size: 20", "new_line": 2}]}}}},
        "text/plain": {"schema": {"type": "string"},
                       "example": "@@ -1,2 +1,2 @@\n pool:\n-  size: 10\n+  size: 20\n"}})"}}},
-     .extra_errors = {404},
+     .extra_statuses = {404},
      .referenced_codecs = {default_codec<Page<HistoryEntry>>, default_codec<ReleaseWithContent>, default_codec<DiffResponse>}}};
 
 struct HistoryQuery {
@@ -153,8 +153,8 @@ inline constexpr Operation<RollBackConfigRequest, PublishResponse> kRollBackConf
      .tag = "Releases",
      .summary = "Roll back: publish the content of an earlier release again",
      .features = kMutation | kEmergency,
-     .successes = {{{200, "A new release with the earlier content"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "A new release with the earlier content"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatchRevisions{
     {.path = "/v1/revisions",
@@ -162,7 +162,7 @@ inline constexpr Operation<WatchRevisionsRequest, WatchRevisionsResponse> kWatch
      .tag = "Watching",
      .summary = "Wait for the next commit of any kind",
      .features = kConsistency,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The latest revision of this node, as soon as it is newer than after, also for changes of drafts, "
                      "users and access keys. On timeout: the value of after"}}},
      .excluded_statuses = {403}}};
@@ -173,8 +173,8 @@ inline constexpr Operation<ReadRevisionRequest, RevisionChanges> kReadRevision{
      .tag = "Releases",
      .summary = "List the configs changed by a commit",
      .features = kConsistency,
-     .successes = {{{200, "The changed configs, with their previous releases"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The changed configs, with their previous releases"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<RollBackRevisionRequest, CommitResponse> kRollBackRevision{
     {.method = Method::post,
@@ -183,7 +183,7 @@ inline constexpr Operation<RollBackRevisionRequest, CommitResponse> kRollBackRev
      .tag = "Releases",
      .summary = "Roll back all config changes of a commit",
      .features = kMutation | kEmergency,
-     .successes = {{{200, "All configs were restored to their previous state, in one commit"}}},
-     .extra_errors = {404, 408, 412, 413}}};
+     .responses = {{{200, "All configs were restored to their previous state, in one commit"}}},
+     .extra_statuses = {404, 408, 412, 413}}};
 
 }  // namespace cc::contract

@@ -59,8 +59,8 @@ inline constexpr Operation<RollbackTarget, RollbackPreview> kPreviewRollback{
      .summary = "Preview which keys would change if you roll back a revision or go back to a time",
      .description = "404 if a part of the history that it needs is no longer kept.",
      .features = kConsistency,
-     .successes = {{{200, "The changes, and whether the rollback would be refused"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The changes, and whether the rollback would be refused"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<RollbackRequest, CommitResponse> kRollBack{
     {.method = Method::post,
@@ -71,8 +71,8 @@ inline constexpr Operation<RollbackRequest, CommitResponse> kRollBack{
      .description = "Configs that were created since are deleted, and deleted ones are published again. Going back to "
                     "a time abandons the gray releases that have begun since.",
      .features = kMutation | kEmergency,
-     .successes = {{{200, "All configs were rolled back"}}},
-     .extra_errors = {404, 408, 412, 413}}};
+     .responses = {{{200, "All configs were rolled back"}}},
+     .extra_statuses = {404, 408, 412, 413}}};
 
 inline constexpr Operation<RollbackProposal, ChangeRequestResponse> kOpenRollbackRequest{
     {.method = Method::post,
@@ -82,7 +82,7 @@ inline constexpr Operation<RollbackProposal, ChangeRequestResponse> kOpenRollbac
      .summary = "Open a change request for a rollback",
      .description = "Requires permission to edit drafts, and to see the secret configs that it changes.",
      .features = kMutation,
-     .successes = {{{201, "The change request is open; nothing is published"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{201, "The change request is open; nothing is published"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

@@ -34,8 +34,8 @@ inline constexpr Operation<SnapshotRequest, SnapshotResponse> kFollowConfigs{
      .description =
          "This is the only request that a client library needs. All configs in a response come from the same revision.",
      .auth = AuthPolicy::allow_anonymous_read,
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "A snapshot"}, {.status = 204, .description = "No change during the wait"}}},
-     .extra_errors = {404}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "A snapshot"}, {.status = 204, .description = "No change during the wait"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

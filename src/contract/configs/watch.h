@@ -42,15 +42,15 @@ inline constexpr Operation<WatchRequest, WatchResponse> kWatch{
      .summary = "Watch many configs for changes",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes =
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses =
          {{{.status = 200,
             .description =
                 "The changes that the client does not have. With Accept: text/event-stream: the latest release or "
                 "deletion of each config in the order of revisions, first those that the client does not have, then "
                 "new ones. Releases that were replaced before they could be sent are skipped.",
-            .headers = "X-Config-Timeline X-Config-Revision X-Config-Forgotten",
-            .content = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
+            .header_names = "X-Config-Timeline X-Config-Revision X-Config-Forgotten",
+            .content_spec = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
                          "example": {"revision": 42, "changes": [{"key": "prod/order-service/default/application.yaml",
                            "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                            "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3",

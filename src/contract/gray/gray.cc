@@ -24,7 +24,7 @@ const Codec& get_codec(TypeTag<Percent>) {
         TRY(static_cast<Percent*>(out)->slots, percent_to_slots(input.to_number<double>()));
         return {};
       },
-      .schema = [](json::object&) { return json::object{{"type", "number"}, {"minimum", 0}, {"maximum", 100}}; }};
+      .make_schema = [](json::object&) { return json::object{{"type", "number"}, {"minimum", 0}, {"maximum", 100}}; }};
   return kCodec;
 }
 
@@ -91,7 +91,7 @@ RecordDescriptor describe_gray_rule() {
           "The number of a change request or of a rollout. Gray releases with the same name and group select "
           "the same instances and change together")
           .omit_empty()
-          .schema(kMinimumOneSchema));
+          .schema(kPositiveIntegerSchema));
 }
 
 }  // namespace
@@ -161,7 +161,7 @@ RecordDescriptor describe(TypeTag<GrayTargeting> tag) {
 
 RecordDescriptor describe(TypeTag<GrayName> tag) {
   return with_validator<GrayName, require_gray_name>(make_record(
-      tag, {}, flattened_member<&GrayName::address>(address_path_params()),
+      tag, {}, flattened_member<&GrayName::address>(address_path_descriptor()),
       query_param<&GrayName::name>("gray", "The gray release: 1 to 64 letters, digits, '.', '_' and '-'", R"("canary")")
           .required()));
 }
@@ -213,13 +213,13 @@ RecordDescriptor describe(TypeTag<GrayRelease> tag) {
                 member<&T::author>("author", "The author of the content"), member<&T::comment>("comment"),
                 member<&T::started_at>("started"),
                 member<&T::started_by>("started_by", "The user or access key that started it").omit_empty(),
-                member<&T::revision>("revision", "The revision of its latest change").schema(kMinimumOneSchema),
+                member<&T::revision>("revision", "The revision of its latest change").schema(kPositiveIntegerSchema),
                 member<&T::paused>("held", "Whether its automatic steps are paused until they are resumed"),
                 member<&T::change_request>(
                     "change_request",
                     "The number of the change request from which it was published, and whose approvals apply to it")
                     .omit_empty()
-                    .schema(kMinimumOneSchema),
+                    .schema(kPositiveIntegerSchema),
                 member<&T::grouped_configs>(
                     "together_with",
                     "The other configs of its group that the caller may read. Only in responses about one config")
@@ -286,7 +286,7 @@ RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse> tag) {
       tag,
       {.name = "AbandonedGray",
        .example = R"({"key": "prod/order-service/default/application.yaml", "name": "canary", "revision": 57})"},
-      member<&T::address>("key"), member<&T::name>("name"), member<&T::revision>("revision").schema(kMinimumOneSchema),
+      member<&T::address>("key"), member<&T::name>("name"), member<&T::revision>("revision").schema(kPositiveIntegerSchema),
       member<&T::grouped_configs>("together_with",
                                 "The other configs of its group, whose gray releases ended in the same commit")
           .omit_empty());

@@ -133,7 +133,7 @@ inline constexpr Operation<GrayFilter, ListGrayReleasesResponse> kListGrayReleas
          "then those for all instances, each by start time. An instance gets the first one that matches.",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The gray releases of configs that the caller may read"}}}}};
+     .responses = {{{200, "The gray releases of configs that the caller may read"}}}}};
 
 inline constexpr Operation<PutGrayReleaseRequest, GrayReleaseResponse> kPutGrayRelease{
     {.method = Method::put,
@@ -147,8 +147,8 @@ inline constexpr Operation<PutGrayReleaseRequest, GrayReleaseResponse> kPutGrayR
          "content is also changed for the other gray releases of its group, for which the caller needs the same "
          "permission. If-Match and If-None-Match refer to the gray release, not to the config.",
      .features = kMutation | kPipeline,
-     .successes = {{{200, "The gray release was changed"}, {201, "The gray release was started"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "The gray release was changed"}, {201, "The gray release was started"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<EndGrayReleaseRequest, PublishResponse> kPromoteGrayRelease{
     {.method = Method::post,
@@ -158,8 +158,8 @@ inline constexpr Operation<EndGrayReleaseRequest, PublishResponse> kPromoteGrayR
      .summary = "Promote a gray release: publish its content for all instances, and end it",
      .description = "Gray releases of a change request with the same name are promoted in one commit.",
      .features = kMutation,
-     .successes = {{{200, "A new release with this content"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "A new release with this content"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<EndGrayReleaseRequest, AbandonGrayReleaseResponse> kAbandonGrayRelease{
     {.method = Method::delete_,
@@ -169,7 +169,7 @@ inline constexpr Operation<EndGrayReleaseRequest, AbandonGrayReleaseResponse> kA
      .summary = "Abandon a gray release: all instances get the published content",
      .description = "Gray releases of a change request with the same name are abandoned in one commit.",
      .features = kMutation,
-     .successes = {{{200, "Deleted"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "Deleted"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

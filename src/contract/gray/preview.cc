@@ -14,7 +14,7 @@ RecordDescriptor describe(TypeTag<GrayPreviewRequest> tag) {
       member<&T::ip_ranges>("addresses").omit_empty(), member<&T::members>("members").omit_empty(),
       member<&T::change_request>("group", "The change request from which a new gray release would be published")
           .omit_empty()
-          .schema(kMinimumOneSchema));
+          .schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<GrayPreviewInstance> tag) {

@@ -38,8 +38,8 @@ inline constexpr Operation<GrayPreviewRequest, GrayPreview> kPreviewGrayRelease{
      .tag = "Releases",
      .summary = "Show which instances a rule would select",
      .description = "Nothing is changed. If other gray releases leave too few instances, the response is 412.",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "The instances of the configs, except lost ones, sorted by name and address"}}},
-     .extra_errors = {412}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "The instances of the configs, except lost ones, sorted by name and address"}}},
+     .extra_statuses = {412}}};
 
 }  // namespace cc::contract

@@ -6,8 +6,8 @@ const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
   return response_enum_codec<RolloutStatus::Phase::abandoned, RolloutStatus::Phase::rolling_out>();
 }
 
-RecordDescriptor describe(TypeTag<RolloutStatus::Config> tag) {
-  using T = RolloutStatus::Config;
+RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease> tag) {
+  using T = RolloutStatus::ConfigRelease;
   return make_record(tag, {}, member<&T::address>("key"),
                 member<&T::release_number>("version", "Its release, once the rollout is published").omit_empty());
 }

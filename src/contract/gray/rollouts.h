@@ -9,7 +9,7 @@
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<RolloutStatus::Phase>);
-RecordDescriptor describe(TypeTag<RolloutStatus::Config>);
+RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease>);
 RecordDescriptor describe(TypeTag<RolloutStatus>);
 
 // For the responses of changes.
@@ -25,7 +25,7 @@ auto rollout_skip_reason_member() {
       .omit_empty()
       .schema(R"({"enum": ["new", "no_instances", "same_content"]})");
 }
-inline constexpr SuccessResponse kRolloutStartedResponse{202, "Rolling out: the environment requires steps"};
+inline constexpr ResponseSpec kRolloutStartedResponse{202, "Rolling out: the environment requires steps"};
 // In the response to a dry run.
 inline constexpr std::string_view kRolloutHeader = "X-Config-Rollout";
 // In the response to a change that has replaced rollouts.
@@ -45,7 +45,7 @@ inline constexpr Operation<ReadRolloutRequest, RolloutStatus> kReadRollout{
          "While it runs, a rollout is a gray release of this name for each of its configs. A finished one is "
          "available as long as it is in the recent changes.",
      .features = kConsistency,
-     .successes = {{{200, "The rollout, with those of its configs that the caller may read"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The rollout, with those of its configs that the caller may read"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -7,7 +7,7 @@ namespace cc::contract {
 namespace {
 
 json::object key_role_schema(json::object& named_schemas) {
-  return enum_schema(named_schemas, {}, {}, {"viewer", "developer", "publisher", "operator"});
+  return make_enum_schema(named_schemas, {}, {}, {"viewer", "developer", "publisher", "operator"});
 }
 
 // A forgotten application must not give a key for all of them: such a key has to name its role.

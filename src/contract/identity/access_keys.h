@@ -59,7 +59,7 @@ inline constexpr Operation<PageRequest, Page<AccessKeyResponse>> kListAccessKeys
      .tag = "Identity",
      .summary = "List access keys",
      .features = kConsistency,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The access keys, by ID. Administrators and auditors see those in their scope; users with the "
                      "role keys see their own"}}}}};
 
@@ -70,8 +70,8 @@ inline constexpr Operation<CreateAccessKeyRequest, CreateAccessKeyResponse> kCre
      .tag = "Identity",
      .summary = "Create an access key for applications or an environment",
      .features = kMutation,
-     .successes = {{{201, "The access key, which is shown only once"}}},
-     .extra_errors = {404, 409, 412}}};
+     .responses = {{{201, "The access key, which is shown only once"}}},
+     .extra_statuses = {404, 409, 412}}};
 
 inline constexpr Operation<RevokeAccessKeyRequest, AccessKeyResponse> kRevokeAccessKey{
     {.method = Method::delete_,
@@ -80,7 +80,7 @@ inline constexpr Operation<RevokeAccessKeyRequest, AccessKeyResponse> kRevokeAcc
      .tag = "Identity",
      .summary = "Revoke an access key",
      .features = kMutation,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The access key is invalid on all nodes. With dry_run=true: nothing was changed, and in_use "
                      "says whether programs still use it",
                      {},
@@ -88,7 +88,7 @@ inline constexpr Operation<RevokeAccessKeyRequest, AccessKeyResponse> kRevokeAcc
           "role": "viewer", "secrets": true, "description": "the servers of order-service",
           "addresses": ["10.0.0.0/8"], "expires_at": "2027-01-01T00:00:00.000Z", "revoked": true,
           "created_by": "admin", "created": "2026-01-02T03:04:05.678Z"})"}}},
-     .extra_errors = {404},
+     .extra_statuses = {404},
      .excluded_statuses = {204}}};
 
 }  // namespace cc::contract

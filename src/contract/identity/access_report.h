@@ -40,9 +40,9 @@ inline constexpr Operation<AccessQuery, Page<AccessEntry>> kReportAccess{
      .tag = "Identity",
      .summary = "List who can read, reveal and publish the configs of an application, and why",
      .features = kConsistency,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The enabled users, then the valid access keys, with a role in those environments for which the "
                      "caller has the permission inspect"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

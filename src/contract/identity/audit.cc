@@ -21,7 +21,7 @@ Result<std::string> serialize_audit_values(const json::value& values) {
 // A JSON object that the state stores as text.
 const Codec& audit_values_codec() {
   static const Codec kCodec = [] {
-    Codec codec = converting_codec<std::string, json::value, parse_audit_values, serialize_audit_values>(get_codec(TypeTag<json::object>()).schema);
+    Codec codec = converting_codec<std::string, json::value, parse_audit_values, serialize_audit_values>(get_codec(TypeTag<json::object>()).make_schema);
     codec.is_set = [](const void* text) { return !static_cast<const std::string*>(text)->empty(); };
     return codec;
   }();
@@ -39,7 +39,7 @@ const Codec& audit_count_codec() {
 }
 
 json::object audit_action_schema(json::object& named_schemas) {
-  return enum_schema(named_schemas, "AuditAction", "What was done, or was refused",
+  return make_enum_schema(named_schemas, "AuditAction", "What was done, or was refused",
                       {kAuditActionNames.begin(), kAuditActionNames.end()});
 }
 
@@ -65,11 +65,11 @@ RecordDescriptor describe(TypeTag<AuditRecord> tag) {
       member<&T::comment>("comment",
                           "For a change of a config that the caller may read: its comment, while the history has it")
           .omit_empty(),
-      member<&T::before>("before", "The values before the change").omit_empty().with_codec(audit_values_codec()),
-      member<&T::after>("after", "The values after the change, or the version that was revealed")
+      member<&T::before_json>("before", "The values before the change").omit_empty().with_codec(audit_values_codec()),
+      member<&T::after_json>("after", "The values after the change, or the version that was revealed")
           .omit_empty()
           .with_codec(audit_values_codec()),
-      member<&T::count>("count", "The number of identical requests within a short time that this record combines")
+      member<&T::attempt_count>("count", "The number of identical requests within a short time that this record combines")
           .omit_empty()
           .with_codec(audit_count_codec())
           .schema(R"({"minimum": 2})"),
@@ -92,11 +92,11 @@ RecordDescriptor describe(TypeTag<AuditFilter> tag) {
                            "configs. For a config name, a prefix is enough.",
                            R"("prod/order-service")"),
       query_param<&T::outcome>("outcome", "done, or an error code", R"("permission_denied")"),
-      query_param<&T::from>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
-      query_param<&T::to>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
-      query_param<&T::emergency>("emergency", "true: only emergencies", "false"),
-      query_param<&T::config_changes>("config_changes", "true: only changes of configs and gray releases", "false"),
-      query_param<&T::team_changes>("team_changes", "true: only records about teams", "false"));
+      query_param<&T::start_time>("from", "From this time on", R"("2026-01-02T03:04:05.678Z")"),
+      query_param<&T::end_time>("to", "Before this time", R"("2026-01-02T03:04:05.678Z")"),
+      query_param<&T::emergencies_only>("emergency", "true: only emergencies", "false"),
+      query_param<&T::config_changes_only>("config_changes", "true: only changes of configs and gray releases", "false"),
+      query_param<&T::team_changes_only>("team_changes", "true: only records about teams", "false"));
 }
 
 RecordDescriptor describe(TypeTag<AuditQuery> tag) {

@@ -19,9 +19,9 @@ struct AuditQuery {
 RecordDescriptor describe(TypeTag<AuditQuery>);
 
 // With this type in Accept, the response is a stream of all records, one on each line.
-inline constexpr std::string_view kAuditExportType = "application/x-ndjson";
+inline constexpr std::string_view kAuditExportMediaType = "application/x-ndjson";
 
-inline constexpr std::string_view kAuditContent = R"({
+inline constexpr std::string_view kAuditContentSpec = R"({
   "application/json": {
     "schema": {"$ref": "#/components/schemas/AuditPage"},
     "example": {"items": [{"id": 917, "time": "2026-01-02T03:04:05.678Z", "actor": "zhang",
@@ -39,12 +39,12 @@ inline constexpr Operation<AuditQuery, Page<AuditRecord>> kReadAudit{
      .description = "Each change, login and refused request is recorded. With the permission for one environment or "
                     "application only, use a target within it: prod/ or prod/order-service/.",
      .features = kConsistency,
-     .successes =
+     .responses =
          {{{200,
             "Latest first. With Accept: application/x-ndjson: all records, one per line, without limit and cursor.",
             "X-Config-Source",
             {},
-            kAuditContent}}},
+            kAuditContentSpec}}},
      .referenced_codecs = {default_codec<Page<AuditRecord>>}}};
 
 }  // namespace cc::contract

@@ -50,9 +50,9 @@ inline constexpr Operation<LoginRequest, LoginResponse> kLogIn{
      .summary = "Log in",
      .description = "After repeated failures of a user or an address, the response is 429 for a while.",
      .auth = AuthPolicy::none,
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "The token"}}},
-     .extra_errors = {401, 429}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "The token"}}},
+     .extra_statuses = {401, 429}}};
 
 inline constexpr Operation<ClusterProofRequest, ClusterProofResponse> kProveClusterIdentity{
     {.method = Method::post,
@@ -64,15 +64,15 @@ inline constexpr Operation<ClusterProofRequest, ClusterProofResponse> kProveClus
                     "token. The proof is HMAC-SHA256 with the signature of the token as key, over the challenge and "
                     "what identifies the connection: the certificate of the server, or without TLS its address.",
      .auth = AuthPolicy::none,
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "The proof"}}}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "The proof"}}}}};
 
 inline constexpr Operation<Empty, Empty> kLogOut{{.method = Method::post,
                                                       .path = "/v1/logout",
                                                       .id = "logOut",
                                                       .tag = "Identity",
                                                       .summary = "Log out: revoke the token",
-                                                      .successes = {{{204, "The token is invalid on all nodes"}}}}};
+                                                      .responses = {{{204, "The token is invalid on all nodes"}}}}};
 
 inline constexpr Operation<Empty, WhoAmIResponse> kWhoAmI{
     {.path = "/v1/whoami",
@@ -80,7 +80,7 @@ inline constexpr Operation<Empty, WhoAmIResponse> kWhoAmI{
      .tag = "Identity",
      .summary = "Show the current user or access key",
      .features = kConsistency,
-     .successes = {{{200, "The user or access key, and its roles"}}},
+     .responses = {{{200, "The user or access key, and its roles"}}},
      .excluded_statuses = {403}}};
 
 struct SessionUser {
@@ -122,11 +122,11 @@ inline constexpr Operation<Empty, ConsoleSession> kGetSession{
      .description = "For the login page of a web console. No login required; without one, user is null.",
      .features = kConsistency,
      .auth = AuthPolicy::none,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The current user, or null",
                      {},
                      R"({"user": null, "password": true, "sso": null, "version": "2.0.0"})"}}},
-     .extra_errors = {429}}};
+     .extra_statuses = {429}}};
 
 inline constexpr Operation<LoginRequest, ConsoleSession> kCreateSession{
     {.method = Method::post,
@@ -137,9 +137,9 @@ inline constexpr Operation<LoginRequest, ConsoleSession> kCreateSession{
      .description = "Same as POST /v1/login, with the token in a cookie that scripts cannot read. All paths under /v1 "
                     "accept the cookie if there is no Authorization header.",
      .auth = AuthPolicy::none,
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "Logged in", "Set-Cookie"}}},
-     .extra_errors = {401, 429}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "Logged in", "Set-Cookie"}}},
+     .extra_statuses = {401, 429}}};
 
 inline constexpr Operation<ConsoleRequest, ConsoleSession> kRenewSession{
     {.method = Method::put,
@@ -147,8 +147,8 @@ inline constexpr Operation<ConsoleRequest, ConsoleSession> kRenewSession{
      .id = "renewSession",
      .tag = "Identity",
      .summary = "Renew the login: a new cookie, valid at most until the end of the login",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "A new cookie", "Set-Cookie"}}}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "A new cookie", "Set-Cookie"}}}}};
 
 inline constexpr Operation<ConsoleRequest, Empty> kEndSession{
     {.method = Method::delete_,
@@ -158,7 +158,7 @@ inline constexpr Operation<ConsoleRequest, Empty> kEndSession{
      .summary = "Log out: revoke the token and delete the cookie",
      .description = "The response is the same if the login has already expired.",
      .auth = AuthPolicy::none,
-     .successes = {{{204, "Logged out", "Set-Cookie"}}},
-     .extra_errors = {403, 429}}};
+     .responses = {{{204, "Logged out", "Set-Cookie"}}},
+     .extra_statuses = {403, 429}}};
 
 }  // namespace cc::contract

@@ -5,7 +5,7 @@ namespace cc::contract {
 namespace {
 
 json::object role_schema(json::object& named_schemas) {
-  return enum_schema(
+  return make_enum_schema(
       named_schemas, "Role",
       "viewer: reads configs. developer: also edits drafts. publisher: also publishes. operator: operates the cluster "
       "and reads the audit log, but no configs. auditor: reads users, teams, access keys, rules, change requests and "
@@ -16,13 +16,13 @@ json::object role_schema(json::object& named_schemas) {
 }
 
 json::object permissions_schema(json::object& named_schemas) {
-  return collection_schema(
+  return make_collection_schema(
       "array", "items",
-      enum_schema(named_schemas, "Permission",
+      make_enum_schema(named_schemas, "Permission",
                    "reveal: see the content of secret configs; access keys can see those of their "
                    "application. emergency: publish without approvals and during freeze times. inspect: see "
                    "users, teams, access keys, rules, who has access, and change requests without contents.",
-                   enum_names(kPermissions.back())));
+                   enum_names(kAllPermissions.back())));
 }
 
 RecordDescriptor describe_scope(FieldDescriptor::Presence presence) {

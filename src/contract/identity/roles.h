@@ -32,7 +32,7 @@ inline constexpr Operation<Empty, ListRolesResponse> kListRoles{{.path = "/v1/ro
                                                        .tag = "Identity",
                                                        .summary = "List roles",
                                                        .features = kConsistency,
-                                                       .successes = {{{200, "All roles with their permissions"}}},
+                                                       .responses = {{{200, "All roles with their permissions"}}},
                                                        .excluded_statuses = {403}}};
 
 }  // namespace cc::contract

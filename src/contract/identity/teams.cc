@@ -6,7 +6,7 @@ RecordDescriptor describe(TypeTag<TeamMember> tag) {
   using T = TeamMember;
   return make_record(tag, {.name = "TeamMember", .description = "A user, or a group of the directory or the provider"},
                 member<&T::name>("name"),
-                member<&T::admin>("admin", "Runs the team: has the role admin for its applications"));
+                member<&T::is_admin>("admin", "Runs the team: has the role admin for its applications"));
 }
 
 RecordDescriptor describe(TypeTag<TeamRules> tag) {

@@ -54,9 +54,9 @@ struct PutTeamRulesRequest {
   TeamRef team;
   std::string environment;
   std::optional<std::uint64_t> approvals{};
-  std::optional<std::vector<Freeze>> freezes{};
-  std::vector<Freeze> added_freezes{};
-  std::optional<StepsChange> steps{};
+  std::optional<std::vector<FreezeWindow>> freezes{};
+  std::vector<FreezeWindow> added_freezes{};
+  std::optional<RequiredStepsUpdate> steps{};
 };
 RecordDescriptor describe(TypeTag<PutTeamRulesRequest>);
 
@@ -70,7 +70,7 @@ inline constexpr Operation<PageRequest, Page<TeamResponse>> kListTeams{
      .summary = "List teams",
      .description = kTeamVisibilityDescription,
      .features = kConsistency,
-     .successes = {{{200, "The teams that the caller may see, by name"}}},
+     .responses = {{{200, "The teams that the caller may see, by name"}}},
      .excluded_statuses = {403}}};
 
 inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/{name}",
@@ -79,8 +79,8 @@ inline constexpr Operation<TeamRef, TeamResponse> kReadTeam{{.path = "/v1/teams/
                                                            .summary = "Read a team",
                                                            .description = kTeamVisibilityDescription,
                                                            .features = kConsistency,
-                                                           .successes = {{{200, "The team"}}},
-                                                           .extra_errors = {404}}};
+                                                           .responses = {{{200, "The team"}}},
+                                                           .extra_statuses = {404}}};
 
 inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{
     {.method = Method::put,
@@ -89,8 +89,8 @@ inline constexpr Operation<PutTeamRequest, TeamResponse> kPutTeam{
      .tag = "Identity",
      .summary = "Create or change a team",
      .features = kMutation,
-     .successes = {{{200, "The team was changed"}, {201, "The team was created"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The team was changed"}, {201, "The team was created"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<TeamRef, DeleteResponse> kDeleteTeam{
     {.method = Method::delete_,
@@ -99,8 +99,8 @@ inline constexpr Operation<TeamRef, DeleteResponse> kDeleteTeam{
      .tag = "Identity",
      .summary = "Delete a team without applications",
      .features = kMutation,
-     .successes = {{{200, "Deleted, with its roles and all roles for its applications"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "Deleted, with its roles and all roles for its applications"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<TeamMemberRequest, TeamResponse> kAddTeamMember{
     {.method = Method::post,
@@ -111,8 +111,8 @@ inline constexpr Operation<TeamMemberRequest, TeamResponse> kAddTeamMember{
      .description =
          "For an existing member, this updates `admin`. The caller must be allowed to grant each role of the team.",
      .features = kMutation,
-     .successes = {{{200, "The team"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The team"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<TeamMemberRequest, TeamResponse> kRemoveTeamMember{
     {.method = Method::delete_,
@@ -121,8 +121,8 @@ inline constexpr Operation<TeamMemberRequest, TeamResponse> kRemoveTeamMember{
      .tag = "Identity",
      .summary = "Remove a user or a group from a team",
      .features = kMutation,
-     .successes = {{{200, "The team"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The team"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<TeamGrantRequest, TeamResponse> kGrantTeamRole{
     {.method = Method::post,
@@ -131,8 +131,8 @@ inline constexpr Operation<TeamGrantRequest, TeamResponse> kGrantTeamRole{
      .tag = "Identity",
      .summary = "Grant a role to all members of a team",
      .features = kMutation,
-     .successes = {{{200, "The team"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The team"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<TeamGrantRequest, TeamResponse> kRevokeTeamRole{{.method = Method::delete_,
                                                                          .path = "/v1/teams/{name}/grants",
@@ -140,8 +140,8 @@ inline constexpr Operation<TeamGrantRequest, TeamResponse> kRevokeTeamRole{{.met
                                                                          .tag = "Identity",
                                                                          .summary = "Revoke a role of a team",
                                                                          .features = kMutation,
-                                                                         .successes = {{{200, "The team"}}},
-                                                                         .extra_errors = {404}}};
+                                                                         .responses = {{{200, "The team"}}},
+                                                                         .extra_statuses = {404}}};
 
 inline constexpr Operation<PutTeamRulesRequest, TeamResponse> kPutTeamRules{
     {.method = Method::put,
@@ -151,7 +151,7 @@ inline constexpr Operation<PutTeamRulesRequest, TeamResponse> kPutTeamRules{
      .summary = "Change the rules of a team in an environment",
      .description = "They apply to the applications of the team, in addition to the rules of the environment.",
      .features = kMutation,
-     .successes = {{{200, "The team"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The team"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -92,8 +92,8 @@ RecordDescriptor describe(TypeTag<SetPasswordRequest> tag) {
           .schema(R"({"format": "password"})"));
 }
 
-RecordDescriptor describe(TypeTag<GrantRequest> tag) {
-  using T = GrantRequest;
+RecordDescriptor describe(TypeTag<UserGrantRequest> tag) {
+  using T = UserGrantRequest;
   return make_record(tag,
                 {.name = "GrantRequest",
                  .description = "A role and its scope: everything, an environment, an application or a team, or "

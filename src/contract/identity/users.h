@@ -51,11 +51,11 @@ struct SetPasswordRequest {
 };
 RecordDescriptor describe(TypeTag<SetPasswordRequest>);
 
-struct GrantRequest {
+struct UserGrantRequest {
   UserRef user;
   Grant grant;
 };
-RecordDescriptor describe(TypeTag<GrantRequest>);
+RecordDescriptor describe(TypeTag<UserGrantRequest>);
 
 inline constexpr std::string_view kRoleVisibilityDescription =
     "For other users, the list shows only roles that overlap the scope that the caller administers.";
@@ -66,7 +66,7 @@ inline constexpr Operation<PageRequest, Page<UserResponse>> kListUsers{{.path = 
                                                                      .summary = "List users",
                                                                      .description = kRoleVisibilityDescription,
                                                                      .features = kConsistency,
-                                                                     .successes = {{{200, "All users, by name"}}}}};
+                                                                     .responses = {{{200, "All users, by name"}}}}};
 
 inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/{name}",
                                                            .id = "readUser",
@@ -74,8 +74,8 @@ inline constexpr Operation<UserRef, UserResponse> kReadUser{{.path = "/v1/users/
                                                            .summary = "Read a user",
                                                            .description = kRoleVisibilityDescription,
                                                            .features = kConsistency,
-                                                           .successes = {{{200, "The user"}}},
-                                                           .extra_errors = {404}}};
+                                                           .responses = {{{200, "The user"}}},
+                                                           .extra_statuses = {404}}};
 
 inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{
     {.method = Method::put,
@@ -84,13 +84,13 @@ inline constexpr Operation<PutUserRequest, UserResponse> kPutUser{
      .tag = "Identity",
      .summary = "Create or change a user",
      .features = kMutation,
-     .successes = {{{200, "The user was changed"},
+     .responses = {{{200, "The user was changed"},
                     {201,
                      "The user was created",
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .extra_errors = {404, 409, 412}}};
+     .extra_statuses = {404, 409, 412}}};
 
 inline constexpr Operation<UserRef, DeleteUserResponse> kDeleteUser{
     {.method = Method::delete_,
@@ -99,9 +99,9 @@ inline constexpr Operation<UserRef, DeleteUserResponse> kDeleteUser{
      .tag = "Identity",
      .summary = "Delete a user",
      .features = kMutation,
-     .successes =
+     .responses =
          {{{200, "The user was deleted, and the user's tokens are invalid. With dry_run=true: nothing was changed"}}},
-     .extra_errors = {404, 412},
+     .extra_statuses = {404, 412},
      .excluded_statuses = {204}}};
 
 inline constexpr Operation<SetPasswordRequest, Empty> kSetPassword{
@@ -111,8 +111,8 @@ inline constexpr Operation<SetPasswordRequest, Empty> kSetPassword{
      .tag = "Identity",
      .summary = "Change a password",
      .features = kIdempotencyKey,
-     .successes = {{{204, "The password was changed, and all tokens of the user are invalid"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{204, "The password was changed, and all tokens of the user are invalid"}}},
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<UserRef, UserResponse> kUnlockUser{
     {.method = Method::post,
@@ -121,30 +121,30 @@ inline constexpr Operation<UserRef, UserResponse> kUnlockUser{
      .tag = "Identity",
      .summary = "Reset the failed logins of a user",
      .features = kMutation,
-     .successes = {{{200, "The user; logins are no longer blocked"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The user; logins are no longer blocked"}}},
+     .extra_statuses = {404}}};
 
-inline constexpr Operation<GrantRequest, UserResponse> kGrantRole{{.method = Method::post,
+inline constexpr Operation<UserGrantRequest, UserResponse> kGrantRole{{.method = Method::post,
                                                                 .path = "/v1/users/{name}/grants",
                                                                 .id = "grantRole",
                                                                 .tag = "Identity",
                                                                 .summary = "Grant a role",
                                                                 .features = kMutation,
-                                                                .successes = {{{200, "The user with all grants"}}},
-                                                                .extra_errors = {404}}};
+                                                                .responses = {{{200, "The user with all grants"}}},
+                                                                .extra_statuses = {404}}};
 
-inline constexpr Operation<GrantRequest, UserResponse> kRevokeRole{
+inline constexpr Operation<UserGrantRequest, UserResponse> kRevokeRole{
     {.method = Method::delete_,
      .path = "/v1/users/{name}/grants",
      .id = "revokeRole",
      .tag = "Identity",
      .summary = "Revoke a granted role",
      .features = kMutation,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The user with the remaining grants",
                      {},
                      R"({"name": "zhang", "display_name": "Zhang Wei", "disabled": false, "grants": [],
           "created": "2026-01-02T03:04:05.678Z", "failed_logins": 0})"}}},
-     .extra_errors = {404, 412}}};
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

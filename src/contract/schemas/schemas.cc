@@ -17,7 +17,7 @@ RecordDescriptor describe(TypeTag<SchemaInfo> tag) {
   return make_record(tag, {.name = "SchemaInfo", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
                    "author": "zhang", "time": "2026-01-02T03:04:05.678Z", "size": 812})"},
                 member<&T::pattern>("pattern", "The pattern of config addresses"),
-                member<&T::revision>("revision").schema(kMinimumOneSchema), member<&T::author>("author"),
+                member<&T::revision>("revision").schema(kPositiveIntegerSchema), member<&T::author>("author"),
                 member<&T::time>("time"), member<&T::size>("size", "The size in bytes"));
 }
 
@@ -30,7 +30,7 @@ RecordDescriptor describe(TypeTag<Page<SchemaInfo>> tag) {
 RecordDescriptor describe(TypeTag<ReadSchemaRequest> tag) {
   using T = ReadSchemaRequest;
   return make_record(
-      tag, {}, flattened_member<&T::pattern>(address_path_params()),
+      tag, {}, flattened_member<&T::pattern>(address_path_descriptor()),
       query_param<&T::effective>("effective",
                               "true: the path is the address of a config, and the response is one schema that "
                               "combines all schemas whose patterns match it; {} if there is none",
@@ -41,20 +41,20 @@ RecordDescriptor describe(TypeTag<ReadSchemaRequest> tag) {
 
 RecordDescriptor describe(TypeTag<PutSchemaRequest> tag) {
   using T = PutSchemaRequest;
-  return make_record(tag, {}, flattened_member<&T::pattern>(address_path_params()), raw_body<&T::content>(), dry_run_query_param<&T::dry_run>(),
+  return make_record(tag, {}, flattened_member<&T::pattern>(address_path_descriptor()), raw_body<&T::content>(), dry_run_query_param<&T::dry_run>(),
                 flattened_member<&T::precondition>());
 }
 
 RecordDescriptor describe(TypeTag<SchemaViolation> tag) {
   using T = SchemaViolation;
-  return make_record(tag, {}, member<&T::line>("line").schema(kMinimumOneSchema),
-                member<&T::column>("column", "The column, in characters").schema(kMinimumOneSchema),
+  return make_record(tag, {}, member<&T::line>("line").schema(kPositiveIntegerSchema),
+                member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
                 member<&T::message>("message"));
 }
 
 RecordDescriptor describe(TypeTag<ViolatingConfig> tag) {
   using T = ViolatingConfig;
-  return make_record(tag, {}, member<&T::address>("key"), member<&T::release_number>("version").schema(kMinimumOneSchema),
+  return make_record(tag, {}, member<&T::address>("key"), member<&T::release_number>("version").schema(kPositiveIntegerSchema),
                 member<&T::problems>("problems", "The first 10 problems"));
 }
 
@@ -80,7 +80,7 @@ RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaRequest> tag) {
-  return make_record(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_params()), if_match_header<&DeleteSchemaRequest::if_match>());
+  return make_record(tag, {}, flattened_member<&DeleteSchemaRequest::pattern>(address_path_descriptor()), if_match_header<&DeleteSchemaRequest::if_match>());
 }
 
 RecordDescriptor describe(TypeTag<DeleteSchemaResponse> tag) {

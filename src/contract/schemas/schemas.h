@@ -74,7 +74,7 @@ struct ProposeSchemaRequest {
 RecordDescriptor describe(TypeTag<ProposeSchemaRequest>);
 
 inline constexpr std::string_view kSchemaPath = "/v1/schemas/{env}/{app}/{cluster}/{name...}";
-inline constexpr std::string_view kSchemaContent = R"({"application/schema+json": {"schema": {}, "example": {
+inline constexpr std::string_view kSchemaContentSpec = R"({"application/schema+json": {"schema": {}, "example": {
   "type": "object", "properties": {
     "server": {"type": "object", "properties": {"port": {"type": "integer"}}, "required": ["port"]}},
   "required": ["server"]}}})";
@@ -86,7 +86,7 @@ inline constexpr Operation<PageRequest, Page<SchemaInfo>> kListSchemas{
      .summary = "List the JSON Schemas for configs, by pattern",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The schemas of scopes in which the caller may read configs"}}}}};
+     .responses = {{{200, "The schemas of scopes in which the caller may read configs"}}}}};
 
 inline constexpr Operation<ReadSchemaRequest, RawResponse> kReadSchema{
     {.path = kSchemaPath,
@@ -97,9 +97,9 @@ inline constexpr Operation<ReadSchemaRequest, RawResponse> kReadSchema{
                     "*/shop/*/application.yaml.",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The schema as it was saved", "ETag", {}, kSchemaContent},
+     .responses = {{{200, "The schema as it was saved", "ETag", {}, kSchemaContentSpec},
                     {304, "The client has the current schema", "ETag"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
     {.method = Method::put,
@@ -116,9 +116,9 @@ inline constexpr Operation<PutSchemaRequest, PutSchemaResponse> kPutSchema{
        "content": {"application/octet-stream": {"schema": {"type": "string", "format": "binary"}, "example":)"
              R"("{\"type\": \"object\", \"properties\": {\"server\": {\"type\": \"object\", \"properties\": )"
              R"({\"port\": {\"type\": \"integer\"}}, \"required\": [\"port\"]}}, \"required\": [\"server\"]}"}}})",
-     .successes = {{{200, "The schema was saved or is unchanged, or is valid (dry_run=true)"},
+     .responses = {{{200, "The schema was saved or is unchanged, or is valid (dry_run=true)"},
                     {201, "The first schema of the pattern was saved"}}},
-     .extra_errors = {404, 412}}};
+     .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSchema{{.method = Method::delete_,
                                                                          .path = kSchemaPath,
@@ -126,8 +126,8 @@ inline constexpr Operation<DeleteSchemaRequest, DeleteSchemaResponse> kDeleteSch
                                                                          .tag = "Configs",
                                                                          .summary = "Delete the schema of a pattern",
                                                                          .features = kIdempotencyKey,
-                                                                         .successes = {{{200, "Deleted"}}},
-                                                                         .extra_errors = {404, 412}}};
+                                                                         .responses = {{{200, "Deleted"}}},
+                                                                         .extra_statuses = {404, 412}}};
 
 inline constexpr Operation<ProposeSchemaRequest, RawResponse> kProposeSchema{
     {.method = Method::post,
@@ -137,8 +137,8 @@ inline constexpr Operation<ProposeSchemaRequest, RawResponse> kProposeSchema{
      .summary = "Generate a schema from published configs",
      .description = "The schema contains the types of all keys, and requires the keys that all these configs have. It "
                     "is not saved.",
-     .if_stale = StaleNodePolicy::serve_stale,
-     .successes = {{{200, "The schema", {}, {}, kSchemaContent}}},
-     .extra_errors = {404}}};
+     .stale_policy = StaleNodePolicy::serve_stale,
+     .responses = {{{200, "The schema", {}, {}, kSchemaContentSpec}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

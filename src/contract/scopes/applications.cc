@@ -21,7 +21,7 @@ RecordDescriptor describe(TypeTag<Application> tag) {
                                "Shared application only: maps a config name to the team that owns it. Roles for that "
                                "team allow changes to the config, and the team's rules apply to those changes")
           .omit_empty(),
-      member<&T::anonymous_read>("anonymous_read",
+      member<&T::anonymous_read_environments>("anonymous_read",
                                  "The environments in which all callers read its configs, except secret ones")
           .omit_empty(),
       member<&T::last_changed_at>("changed", "Only in lists: the time of the last change of a config that the caller may read"),

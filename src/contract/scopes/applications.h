@@ -23,7 +23,7 @@ struct PutApplicationRequest {
   std::string name;
   std::optional<std::string> team{}, description{};
   std::optional<std::vector<std::string>> parsers{};
-  std::optional<ConfigTeams> config_teams{};                    // other configs keep theirs; an empty team: none
+  std::optional<TeamByConfigName> config_teams{};                    // other configs keep theirs; an empty team: none
   std::optional<std::map<std::string, bool>> anonymous_read{};  // by environment; others stay as they are
 };
 RecordDescriptor describe(TypeTag<PutApplicationRequest>);
@@ -35,7 +35,7 @@ inline constexpr Operation<PageRequest, Page<Application>> kListApplications{
      .summary = "List applications",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200,
+     .responses = {{{200,
                      "The applications in which the caller may read at least one config, by name. A page can be "
                      "shorter than its limit."}}},
      .excluded_statuses = {403}}};
@@ -46,8 +46,8 @@ inline constexpr Operation<ApplicationRef, Application> kReadApplication{{.path 
                                                                            .summary = "Read an application",
                                                                            .features = kConsistency,
                                                                            .auth = AuthPolicy::allow_anonymous_read,
-                                                                           .successes = {{{200, "The application"}}},
-                                                                           .extra_errors = {404}}};
+                                                                           .responses = {{{200, "The application"}}},
+                                                                           .extra_statuses = {404}}};
 
 inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
     {.method = Method::put,
@@ -56,8 +56,8 @@ inline constexpr Operation<PutApplicationRequest, Application> kPutApplication{
      .tag = "Places",
      .summary = "Create or change an application",
      .features = kMutation,
-     .successes = {{{200, "The application was changed"}, {201, "The application was created"}}},
-     .extra_errors = {404, 409}}};
+     .responses = {{{200, "The application was changed"}, {201, "The application was created"}}},
+     .extra_statuses = {404, 409}}};
 
 struct DeleteApplicationRequest {
   std::string name;
@@ -91,8 +91,8 @@ inline constexpr Operation<DeleteApplicationRequest, DeleteApplicationResponse> 
          "Also deletes its clusters, roles, access keys and subscriptions, in one revision. Its history is kept. A "
          "dry run with `with_configs` returns the preview, with status 200.",
      .features = kMutation | kEmergency,
-     .successes = {{{200, "What was deleted, or would be deleted"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "What was deleted, or would be deleted"}}},
+     .extra_statuses = {404, 412}}};
 
 RecordDescriptor describe(TypeTag<Cluster>);
 
@@ -126,7 +126,7 @@ inline constexpr Operation<ListClustersRequest, Page<Cluster>> kListClusters{
      .summary = "List clusters",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes = {{{200, "The clusters that the caller may read"}}},
+     .responses = {{{200, "The clusters that the caller may read"}}},
      .excluded_statuses = {403}}};
 
 inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
@@ -136,8 +136,8 @@ inline constexpr Operation<PutClusterRequest, Cluster> kPutCluster{
      .tag = "Places",
      .summary = "Create or change a cluster",
      .features = kMutation,
-     .successes = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The cluster was changed"}, {201, "The cluster was created"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{{.method = Method::delete_,
                                                                         .path = "/v1/clusters/{env}/{app}/{cluster}",
@@ -145,7 +145,7 @@ inline constexpr Operation<ClusterRef, DeleteClusterResponse> kDeleteCluster{{.m
                                                                         .tag = "Places",
                                                                         .summary = "Delete a cluster without configs",
                                                                         .features = kMutation,
-                                                                        .successes = {{{200, "Deleted"}}},
-                                                                        .extra_errors = {404, 412}}};
+                                                                        .responses = {{{200, "Deleted"}}},
+                                                                        .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

@@ -25,7 +25,7 @@ RecordDescriptor describe(TypeTag<WireFreeze> tag) {
       member<&T::zone>("zone", "The time zone of weekly: Europe/Berlin"), member<&T::reason>("reason").defaulted());
 }
 
-// RequiredSteps as they travel.
+// RequiredRolloutSteps as they travel.
 struct WireRequiredSteps {
   std::uint64_t instances = 0;
   std::vector<Percent> percents{};
@@ -47,53 +47,53 @@ namespace {
 constexpr std::string_view kExemptDescription =
     "The applications for which writes by Consul, Nacos and Apollo are published at once, although steps are required";
 
-WireRequiredSteps required_steps_to_wire(const RequiredSteps& steps) {
+WireRequiredSteps required_steps_to_wire(const RequiredRolloutSteps& steps) {
   StepPlan plan = to_step_plan(steps.to_gray_steps());
   return {.instances = plan.instances, .percents = std::move(plan.percents), .interval = std::move(plan.interval)};
 }
 
-Result<RequiredSteps> required_steps_from_wire(WireRequiredSteps wire) {
+Result<RequiredRolloutSteps> required_steps_from_wire(WireRequiredSteps wire) {
   TRY(const GraySteps steps,
       to_gray_steps({.instances = wire.instances, .percents = std::move(wire.percents), .interval = std::move(wire.interval)}));
-  return RequiredSteps::from_gray_steps(steps);
+  return RequiredRolloutSteps::from_gray_steps(steps);
 }
 
 // The console fills its forms with these default steps.
 json::object required_steps_schema(json::object& named_schemas) {
-  json::object schema = default_codec<WireRequiredSteps>().schema(named_schemas);
-  schema["x-default"] = to_json(required_steps_to_wire(RequiredSteps::from_gray_steps(GraySteps::defaults())));
+  json::object schema = default_codec<WireRequiredSteps>().make_schema(named_schemas);
+  schema["x-default"] = to_json(required_steps_to_wire(RequiredRolloutSteps::from_gray_steps(GraySteps::defaults())));
   return schema;
 }
 
-WireFreeze freeze_to_wire(const Freeze& freeze) {
-  if (!freeze.weekly) return {.from = freeze.from, .until = freeze.until, .reason = freeze.reason};
-  return {.weekly = to_string(*freeze.weekly), .zone = freeze.weekly->zone, .reason = freeze.reason};
+WireFreeze freeze_to_wire(const FreezeWindow& freeze) {
+  if (!freeze.weekly) return {.from = freeze.starts_at, .until = freeze.ends_at, .reason = freeze.reason};
+  return {.weekly = to_string(*freeze.weekly), .zone = freeze.weekly->time_zone, .reason = freeze.reason};
 }
 
-Result<Freeze> freeze_from_wire(WireFreeze wire) {
+Result<FreezeWindow> freeze_from_wire(WireFreeze wire) {
   if (wire.weekly && wire.zone && !wire.from && !wire.until) {
     TRY(WeeklyRange weekly, parse_weekly_range(*wire.weekly));
-    weekly.zone = *wire.zone;
-    return Freeze{.weekly = std::move(weekly), .reason = std::move(wire.reason)};
+    weekly.time_zone = *wire.zone;
+    return FreezeWindow{.weekly = std::move(weekly), .reason = std::move(wire.reason)};
   }
   if (wire.zone && !wire.weekly) return fail(errors::FreezeZoneWithoutWeekly{});
   if (wire.weekly || !wire.from || !wire.until) return fail(errors::FreezeOfNeitherKind{});
-  return Freeze{.from = *wire.from, .until = *wire.until, .reason = std::move(wire.reason)};
+  return FreezeWindow{.starts_at = *wire.from, .ends_at = *wire.until, .reason = std::move(wire.reason)};
 }
 
 }  // namespace
 
-const Codec& get_codec(TypeTag<Freeze>) {
-  return converting_codec<Freeze, WireFreeze, freeze_to_wire, freeze_from_wire>();
+const Codec& get_codec(TypeTag<FreezeWindow>) {
+  return converting_codec<FreezeWindow, WireFreeze, freeze_to_wire, freeze_from_wire>();
 }
 
-const Codec& get_codec(TypeTag<RequiredSteps>) {
-  return converting_codec<RequiredSteps, WireRequiredSteps, required_steps_to_wire, required_steps_from_wire>(
+const Codec& get_codec(TypeTag<RequiredRolloutSteps>) {
+  return converting_codec<RequiredRolloutSteps, WireRequiredSteps, required_steps_to_wire, required_steps_from_wire>(
       required_steps_schema);
 }
 
-const Codec& get_codec(TypeTag<StepsChange>) {
-  return nullable_object_codec<StepsChange, RequiredSteps, &StepsChange::value>();
+const Codec& get_codec(TypeTag<RequiredStepsUpdate>) {
+  return nullable_object_codec<RequiredStepsUpdate, RequiredRolloutSteps, &RequiredStepsUpdate::value>();
 }
 
 RecordDescriptor describe(TypeTag<Environment> tag) {
@@ -101,7 +101,7 @@ RecordDescriptor describe(TypeTag<Environment> tag) {
   return make_record(
       tag, {}, member<&T::name>("name"), member<&T::description>("description"), member<&T::created_at>("created"),
       member<&T::production>("production", "Whether the environment is in production use"),
-      member<&T::order>("order", "The position in lists; environments without one follow, sorted by name")
+      member<&T::sort_order>("order", "The position in lists; environments without one follow, sorted by name")
           .omit_empty()
           .schema(R"({"minimum": 1})"),
       member<&T::color>("color").omit_empty().schema(
@@ -140,18 +140,18 @@ RecordDescriptor describe(TypeTag<EnvironmentResponse> tag) {
 EnvironmentResponse to_environment_response(Environment environment, Timestamp now) {
   const auto frozen = find_active_freeze(environment.freezes, now);
   if (!frozen) return {std::move(environment), std::nullopt, {}};
-  return {std::move(environment), frozen->until, frozen->reason};
+  return {std::move(environment), frozen->ends_at, frozen->reason};
 }
 
-RecordDescriptor describe(TypeTag<EnvironmentChange> tag) {
-  using T = EnvironmentChange;
+RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
+  using T = EnvironmentUpdate;
   return make_record(
       tag,
       {.name = "EnvironmentChange",
        .description = "Absent members stay unchanged",
        .example = R"({"description": "what customers use", "order": 3, "color": "red", "production": true})"},
       environment_path_param<&T::name>(), member<&T::description>("description"),
-      member<&T::order>("order", "The position in lists; 0: none").schema(R"({"maximum": 1000000})"),
+      member<&T::sort_order>("order", "The position in lists; 0: none").schema(R"({"maximum": 1000000})"),
       member<&T::color>("color", R"("": none)")
           .schema(R"({"enum": ["red", "orange", "yellow", "green", "cyan", "blue", "purple", "pink", "gray", ""]})"),
       member<&T::production>("production"),

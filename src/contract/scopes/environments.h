@@ -10,11 +10,11 @@
 
 namespace cc::contract {
 
-const Codec& get_codec(TypeTag<Freeze>);
-const Codec& get_codec(TypeTag<RequiredSteps>);
-const Codec& get_codec(TypeTag<StepsChange>);  // null in JSON if it is empty
+const Codec& get_codec(TypeTag<FreezeWindow>);
+const Codec& get_codec(TypeTag<RequiredRolloutSteps>);
+const Codec& get_codec(TypeTag<RequiredStepsUpdate>);  // null in JSON if it is empty
 RecordDescriptor describe(TypeTag<Environment>);
-RecordDescriptor describe(TypeTag<EnvironmentChange>);
+RecordDescriptor describe(TypeTag<EnvironmentUpdate>);
 
 // The rules of an environment together with those of a team, at some time.
 struct EffectiveTeamRules {
@@ -22,7 +22,7 @@ struct EffectiveTeamRules {
   std::vector<std::string> applications;
   std::vector<std::string> configs{};
   std::uint32_t approvals = 0;
-  std::optional<RequiredSteps> steps{};
+  std::optional<RequiredRolloutSteps> steps{};
   std::optional<Timestamp> frozen_until{};
   std::string frozen_reason{};
 };
@@ -49,7 +49,7 @@ inline constexpr Operation<PageRequest, Page<EnvironmentResponse>> kListEnvironm
      .summary = "List environments",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
-     .successes =
+     .responses =
          {{{200, "The environments in which the caller may read at least one config, sorted by order, then by name"}}},
      .excluded_statuses = {403}}};
 
@@ -59,20 +59,20 @@ inline constexpr Operation<EnvironmentRef, EnvironmentResponse> kReadEnvironment
                                                                               .summary = "Read an environment",
                                                                               .features = kConsistency,
                                                                               .auth = AuthPolicy::allow_anonymous_read,
-                                                                              .successes = {{{200, "The environment"}}},
-                                                                              .extra_errors = {404}}};
+                                                                              .responses = {{{200, "The environment"}}},
+                                                                              .extra_statuses = {404}}};
 
-inline constexpr Operation<EnvironmentChange, EnvironmentResponse> kPutEnvironment{
+inline constexpr Operation<EnvironmentUpdate, EnvironmentResponse> kPutEnvironment{
     {.method = Method::put,
      .path = "/v1/environments/{env}",
      .id = "putEnvironment",
      .tag = "Places",
      .summary = "Create or change an environment",
      .features = kMutation,
-     .successes = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
+     .responses = {{{200, "The environment was changed"}, {201, "The environment was created"}}}}};
 
 struct CopyEnvironmentRequest {
-  EnvironmentChange target;
+  EnvironmentUpdate target;
   std::string source;
   std::optional<Revision> preview_revision{};
   bool dry_run = false;  // the service follows Call::dry_run
@@ -94,8 +94,8 @@ inline constexpr Operation<CopyEnvironmentRequest, CopyEnvironmentResponse> kCop
      .description = "Publishes all published configs of `from` in the new environment, in one revision. Their values "
                     "stay the same, also addresses and passwords. Rules, roles and access keys are not copied.",
      .features = kIdempotencyKey,
-     .successes = {{{200, "What was copied, or would be copied"}}},
-     .extra_errors = {404, 409, 412}}};
+     .responses = {{{200, "What was copied, or would be copied"}}},
+     .extra_statuses = {404, 409, 412}}};
 
 inline constexpr Operation<EnvironmentRef, DeleteResponse> kDeleteEnvironment{
     {.method = Method::delete_,
@@ -104,7 +104,7 @@ inline constexpr Operation<EnvironmentRef, DeleteResponse> kDeleteEnvironment{
      .tag = "Places",
      .summary = "Delete an empty environment",
      .features = kMutation,
-     .successes = {{{200, "Deleted, with its empty clusters"}}},
-     .extra_errors = {404, 412}}};
+     .responses = {{{200, "Deleted, with its empty clusters"}}},
+     .extra_statuses = {404, 412}}};
 
 }  // namespace cc::contract

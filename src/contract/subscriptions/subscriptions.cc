@@ -14,11 +14,11 @@ constexpr std::string_view kEventGroups = R"({"items": {"type": "string", "enum"
     "access", "subscription", "operation", "all"]}})";
 
 json::object receiver_type_schema(json::object& named_schemas) {
-  return enum_schema(named_schemas, {}, {}, enum_names(ReceiverType::spring_bus_refresh));
+  return make_enum_schema(named_schemas, {}, {}, enum_names(ReceiverType::spring_bus_refresh));
 }
 
 json::object message_language_schema(json::object& named_schemas) {
-  return enum_schema(named_schemas, {}, {}, enum_names(Language::chinese));
+  return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationLanguage::chinese));
 }
 
 template <auto pointer>
@@ -39,23 +39,23 @@ const Codec& get_codec(TypeTag<ReceiverType>) {
       receiver_type_schema);
 }
 
-const Codec& get_codec(TypeTag<Language>) {
-  return converting_codec<Language, std::string, [](Language language) { return to_string(language); }, parse_language>(
+const Codec& get_codec(TypeTag<NotificationLanguage>) {
+  return converting_codec<NotificationLanguage, std::string, [](NotificationLanguage language) { return to_string(language); }, parse_language>(
       message_language_schema);
 }
 
-const Codec& get_codec(TypeTag<Delivery::State>) {
-  return open_enum_codec<parse_delivery_state, Delivery::State::unknown>(
-      [](json::object& named_schemas) { return enum_schema(named_schemas, {}, {}, enum_names(Delivery::State::waiting)); });
+const Codec& get_codec(TypeTag<NotificationDelivery::State>) {
+  return open_enum_codec<parse_delivery_state, NotificationDelivery::State::unknown>(
+      [](json::object& named_schemas) { return make_enum_schema(named_schemas, {}, {}, enum_names(NotificationDelivery::State::waiting)); });
 }
 
-RecordDescriptor describe(TypeTag<Subscription::Failure> tag) {
-  using T = Subscription::Failure;
-  return make_record(tag, {}, member<&T::since>("since"), member<&T::attempts>("attempts"), member<&T::reason>("reason"));
+RecordDescriptor describe(TypeTag<Subscription::FailureState> tag) {
+  using T = Subscription::FailureState;
+  return make_record(tag, {}, member<&T::first_failed_at>("since"), member<&T::attempt_count>("attempts"), member<&T::reason>("reason"));
 }
 
-RecordDescriptor describe(TypeTag<Delivery> tag) {
-  using T = Delivery;
+RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
+  using T = NotificationDelivery;
   return make_record(tag,
                 {.name = "Delivery",
                  .description = "A message that was delivered, has failed or is waiting",
@@ -67,8 +67,8 @@ RecordDescriptor describe(TypeTag<Delivery> tag) {
                 member<&T::time>("time"), member<&T::action>("action"), member<&T::target>("target"),
                 member<&T::change_count>("changes", "The number of changes in the message"),
                 member<&T::state>("state", "failed: it will not be sent again; waiting: it will be sent again"),
-                member<&T::attempts>("attempts"),
-                member<&T::status>("status", "The status of HTTP or SMTP; 0: no response"),
+                member<&T::attempt_count>("attempts"),
+                member<&T::status_code>("status", "The status of HTTP or SMTP; 0: no response"),
                 member<&T::duration>("duration_ms"),
                 member<&T::response>("answer", "The beginning of the response, or why there was none"));
 }

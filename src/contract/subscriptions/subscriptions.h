@@ -13,10 +13,10 @@
 namespace cc::contract {
 
 const Codec& get_codec(TypeTag<ReceiverType>);
-const Codec& get_codec(TypeTag<Language>);
-const Codec& get_codec(TypeTag<Delivery::State>);
-RecordDescriptor describe(TypeTag<Subscription::Failure>);
-RecordDescriptor describe(TypeTag<Delivery>);
+const Codec& get_codec(TypeTag<NotificationLanguage>);
+const Codec& get_codec(TypeTag<NotificationDelivery::State>);
+RecordDescriptor describe(TypeTag<Subscription::FailureState>);
+RecordDescriptor describe(TypeTag<NotificationDelivery>);
 
 // A subscription as callers see it: without its secret, and without the parts of its address that can be secret.
 struct SubscriptionResponse {
@@ -29,7 +29,7 @@ struct SubscriptionResponse {
   std::string created_by{};
   Timestamp created_at{};
   bool paused = false;
-  std::optional<Subscription::Failure> failure{};
+  std::optional<Subscription::FailureState> failure{};
 };
 RecordDescriptor describe(TypeTag<SubscriptionResponse>);
 
@@ -44,7 +44,7 @@ struct PutSubscriptionRequest {
   std::optional<std::string> environment{}, application{};  // "": all
   std::optional<std::vector<std::string>> events{};
   std::optional<ReceiverType> receiver_type{};
-  std::optional<Language> language{};
+  std::optional<NotificationLanguage> language{};
   std::optional<bool> include_values{};
   std::optional<std::string> address{}, secret{};
 };
@@ -65,7 +65,7 @@ RecordDescriptor describe(TypeTag<TestSubscriptionResponse>);
 
 struct ListDeliveriesRequest {
   SubscriptionRef subscription;
-  std::optional<Delivery::State> state{};
+  std::optional<NotificationDelivery::State> state{};
   PageRequest page{};
 };
 RecordDescriptor describe(TypeTag<ListDeliveriesRequest>);
@@ -82,7 +82,7 @@ inline constexpr Operation<PageRequest, Page<SubscriptionResponse>> kListSubscri
      .tag = "Notifications",
      .summary = "List subscriptions",
      .features = kConsistency,
-     .successes = {{{200, "The subscriptions that the caller may manage, by name"}}}}};
+     .responses = {{{200, "The subscriptions that the caller may manage, by name"}}}}};
 
 inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscription{
     {.path = "/v1/notifications/subscriptions/{subscription}",
@@ -90,8 +90,8 @@ inline constexpr Operation<SubscriptionRef, SubscriptionResponse> kReadSubscript
      .tag = "Notifications",
      .summary = "Read a subscription",
      .features = kConsistency,
-     .successes = {{{200, "The subscription"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The subscription"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPutSubscription{
     {.method = Method::put,
@@ -100,7 +100,7 @@ inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPut
      .tag = "Notifications",
      .summary = "Create or change a subscription",
      .features = kMutation,
-     .successes = {{{200, "The subscription was changed"},
+     .responses = {{{200, "The subscription was changed"},
                     {201,
                      "The subscription was created",
                      {},
@@ -108,7 +108,7 @@ inline constexpr Operation<PutSubscriptionRequest, PutSubscriptionResponse> kPut
           "events": ["publish", "delete", "rollback"], "form": "webhook", "language": "en", "values": true,
           "address": "https://example.com/…", "signed": true, "created_by": "admin",
           "created": "2026-01-02T03:04:05.678Z", "secret": "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"})"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<SubscriptionRef, DeleteResponse> kDeleteSubscription{
     {.method = Method::delete_,
@@ -117,9 +117,9 @@ inline constexpr Operation<SubscriptionRef, DeleteResponse> kDeleteSubscription{
      .tag = "Notifications",
      .summary = "Delete a subscription",
      .features = kMutation,
-     .successes =
+     .responses =
          {{{200, "The subscription and its deliveries were deleted", {}, R"({"name": "shop-team", "revision": 50})"}}},
-     .extra_errors = {404}}};
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<SubscriptionRef, TestSubscriptionResponse> kTestSubscription{
     {.method = Method::post,
@@ -127,17 +127,17 @@ inline constexpr Operation<SubscriptionRef, TestSubscriptionResponse> kTestSubsc
      .id = "testSubscription",
      .tag = "Notifications",
      .summary = "Send a test message",
-     .successes = {{{200, "The result"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The result"}}},
+     .extra_statuses = {404}}};
 
-inline constexpr Operation<ListDeliveriesRequest, Page<Delivery>> kListDeliveries{
+inline constexpr Operation<ListDeliveriesRequest, Page<NotificationDelivery>> kListDeliveries{
     {.path = "/v1/notifications/subscriptions/{subscription}/deliveries",
      .id = "listDeliveries",
      .tag = "Notifications",
      .summary = "List the messages of a subscription",
      .features = kConsistency,
-     .successes = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "Latest first: several hundred delivered and several hundred failed messages"}}},
+     .extra_statuses = {404}}};
 
 inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliveries{
     {.method = Method::post,
@@ -146,7 +146,7 @@ inline constexpr Operation<RetryDeliveriesRequest, DeleteResponse> kRetryDeliver
      .tag = "Notifications",
      .summary = "Send messages again",
      .features = kIdempotencyKey,
-     .successes = {{{200, "The messages will be sent soon", {}, R"({"name": "shop-team", "revision": 51})"}}},
-     .extra_errors = {404}}};
+     .responses = {{{200, "The messages will be sent soon", {}, R"({"name": "shop-team", "revision": 51})"}}},
+     .extra_statuses = {404}}};
 
 }  // namespace cc::contract

@@ -141,20 +141,20 @@ Diff::Diff(std::string_view before, std::string_view after) : before_(before), a
   new_unchanged_ = std::move(common.in_b);
 }
 
-bool Diff::is_unchanged(const std::vector<bool>& middle, std::size_t line) const {
-  return line < common_prefix_lines_ || line - common_prefix_lines_ >= middle.size() || middle[line - common_prefix_lines_];
+bool Diff::is_unchanged(const std::vector<bool>& unchanged_flags, std::size_t line) const {
+  return line < common_prefix_lines_ || line - common_prefix_lines_ >= unchanged_flags.size() || unchanged_flags[line - common_prefix_lines_];
 }
 
 std::optional<DiffLine> Diff::Cursor::next() {
   const std::string_view before = diff_->before_, after = diff_->after_;
-  if (old_offset_ < before.size() && !diff_->is_unchanged(diff_->old_unchanged_, old_lines_))
-    return DiffLine{.kind = Kind::removed, .text = take_line(before, old_offset_), .old_line = ++old_lines_};
-  if (new_offset_ < after.size() && !diff_->is_unchanged(diff_->new_unchanged_, new_lines_))
-    return DiffLine{.kind = Kind::added, .text = take_line(after, new_offset_), .old_line = 0, .new_line = ++new_lines_};
+  if (old_offset_ < before.size() && !diff_->is_unchanged(diff_->old_unchanged_, old_line_count_))
+    return DiffLine{.kind = Kind::removed, .text = take_line(before, old_offset_), .old_line = ++old_line_count_};
+  if (new_offset_ < after.size() && !diff_->is_unchanged(diff_->new_unchanged_, new_line_count_))
+    return DiffLine{.kind = Kind::added, .text = take_line(after, new_offset_), .old_line = 0, .new_line = ++new_line_count_};
   if (old_offset_ == before.size() || new_offset_ == after.size()) return std::nullopt;
   take_line(after, new_offset_);
   return DiffLine{
-      .kind = Kind::same, .text = take_line(before, old_offset_), .old_line = ++old_lines_, .new_line = ++new_lines_};
+      .kind = Kind::same, .text = take_line(before, old_offset_), .old_line = ++old_line_count_, .new_line = ++new_line_count_};
 }
 
 void for_each_diff_line(std::string_view before, std::string_view after, const std::function<void(const DiffLine&)>& visit) {
@@ -166,12 +166,12 @@ void for_each_diff_line(std::string_view before, std::string_view after, const s
   }
 }
 
-UnifiedDiff::UnifiedDiff(const Diff& diff, std::string_view before_name, std::string_view after_name,
+UnifiedDiffWriter::UnifiedDiffWriter(const Diff& diff, std::string_view before_name, std::string_view after_name,
                          std::size_t context_lines)
     : header_(fmt::format("--- {}\n+++ {}\n", before_name, after_name)), context_lines_(context_lines), cursor_(diff), hunk_end_(diff) {}
 
 // Starts searching after the previous hunk; returns false if there are no more changes.
-bool UnifiedDiff::begin_hunk(std::string& out) {
+bool UnifiedDiffWriter::begin_hunk(std::string& out) {
   Diff::Cursor lookahead = cursor_;
   for (std::size_t same = 0;;) {
     const auto line = lookahead.next();
@@ -194,12 +194,12 @@ bool UnifiedDiff::begin_hunk(std::string& out) {
   for (std::size_t i = 0; i < context_lines_; ++i)
     hunk_end_.next();
   out += std::exchange(header_, {});
-  out += fmt::format("@@ -{} +{} @@\n", format_hunk_range(cursor_.old_lines() + 1, hunk_end_.old_lines() - cursor_.old_lines()),
-                     format_hunk_range(cursor_.new_lines() + 1, hunk_end_.new_lines() - cursor_.new_lines()));
+  out += fmt::format("@@ -{} +{} @@\n", format_hunk_range(cursor_.old_line_count() + 1, hunk_end_.old_line_count() - cursor_.old_line_count()),
+                     format_hunk_range(cursor_.new_line_count() + 1, hunk_end_.new_line_count() - cursor_.new_line_count()));
   return true;
 }
 
-bool UnifiedDiff::next(std::string& out, std::size_t min_bytes) {
+bool UnifiedDiffWriter::append_next_chunk(std::string& out, std::size_t min_bytes) {
   while (out.size() < min_bytes) {
     if (cursor_ == hunk_end_ && !begin_hunk(out)) return false;
     const DiffLine line = *cursor_.next();
@@ -210,11 +210,11 @@ bool UnifiedDiff::next(std::string& out, std::size_t min_bytes) {
   return true;
 }
 
-std::string unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
+std::string format_unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
                          std::string_view after_name, std::size_t context_lines) {
   const Diff diff(before, after);
   std::string out;
-  UnifiedDiff(diff, before_name, after_name, context_lines).next(out, std::numeric_limits<std::size_t>::max());
+  UnifiedDiffWriter(diff, before_name, after_name, context_lines).append_next_chunk(out, std::numeric_limits<std::size_t>::max());
   return out;
 }
 

@@ -28,17 +28,17 @@ class Diff {
    public:
     explicit Cursor(const Diff& diff) : diff_(&diff) {}
     std::optional<DiffLine> next();                       // nullopt at the end; the text includes its newline
-    std::size_t old_lines() const { return old_lines_; }  // number of lines before the position
-    std::size_t new_lines() const { return new_lines_; }
+    std::size_t old_line_count() const { return old_line_count_; }  // number of lines before the position
+    std::size_t new_line_count() const { return new_line_count_; }
     bool operator==(const Cursor&) const = default;
 
    private:
     const Diff* diff_;
-    std::size_t old_offset_ = 0, new_offset_ = 0, old_lines_ = 0, new_lines_ = 0;
+    std::size_t old_offset_ = 0, new_offset_ = 0, old_line_count_ = 0, new_line_count_ = 0;
   };
 
  private:
-  bool is_unchanged(const std::vector<bool>& middle, std::size_t line) const;
+  bool is_unchanged(const std::vector<bool>& unchanged_flags, std::size_t line) const;
 
   std::string_view before_, after_;
   std::size_t common_prefix_lines_ = 0;  // number of equal lines at the start
@@ -50,11 +50,11 @@ class Diff {
 void for_each_diff_line(std::string_view before, std::string_view after, const std::function<void(const DiffLine&)>& visit);
 
 // A diff in the format of `diff -u`, with "\ No newline at end of file", in chunks; empty if the texts are equal.
-class UnifiedDiff {
+class UnifiedDiffWriter {
  public:
-  UnifiedDiff(const Diff& diff, std::string_view before_name, std::string_view after_name, std::size_t context_lines = 3);
+  UnifiedDiffWriter(const Diff& diff, std::string_view before_name, std::string_view after_name, std::size_t context_lines = 3);
   // Appends lines until `out` has at least `min_bytes` bytes; returns false at the end.
-  bool next(std::string& out, std::size_t min_bytes);
+  bool append_next_chunk(std::string& out, std::size_t min_bytes);
 
  private:
   bool begin_hunk(std::string& out);
@@ -64,7 +64,7 @@ class UnifiedDiff {
   Diff::Cursor cursor_, hunk_end_;  // begin and end of the current hunk
 };
 
-std::string unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
+std::string format_unified_diff(std::string_view before, std::string_view after, std::string_view before_name,
                          std::string_view after_name, std::size_t context_lines = 3);
 
 }  // namespace cc

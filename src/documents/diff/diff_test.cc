@@ -29,7 +29,7 @@ std::string brief(std::string_view before, std::string_view after) {
 }
 
 std::string unified(std::string_view before, std::string_view after, std::size_t context = 3) {
-  return unified_diff(before, after, "old", "new", context);
+  return format_unified_diff(before, after, "old", "new", context);
 }
 
 // One side of a diff, with its newlines; also checks the line numbers.

@@ -13,7 +13,7 @@ namespace cc {
 // Both contents, without the top-level sections that have the same text in both. changed_keys() has
 // the same rows for them. Nothing if there is no such section, if the format is neither YAML nor properties, or if a
 // content uses a notation in which sections cannot be found without a parser.
-// requires: both pass check_format()
+// requires: both pass validate_syntax()
 std::optional<std::array<std::string, 2>> remove_equal_sections(Format format, std::string_view left,
                                                                  std::string_view right);
 

@@ -31,7 +31,7 @@ int expect_same_rows(Format format, const std::vector<std::string>& chunks) {
       contents[0] += chunk;
       contents[1] += random() % 4 == 0 ? chunks[random() % chunks.size()] : chunk;
     }
-    if (!check_format(format, contents[0]) || !check_format(format, contents[1])) continue;
+    if (!validate_syntax(format, contents[0]) || !validate_syntax(format, contents[1])) continue;
     const auto shorter = remove_equal_sections(format, contents[0], contents[1]);
     if (!shorter) continue;
     ++shortened;

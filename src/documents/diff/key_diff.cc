@@ -26,7 +26,7 @@ namespace {
 using RowKind = ChangedKey::Kind;
 
 std::string item_row_key(std::string_view key, std::size_t document) {
-  return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + document_suffix(document);
+  return key.empty() ? fmt::format("(document {})", document + 1) : std::string(key) + format_document_suffix(document);
 }
 
 // An empty value and a mere placeholder give nothing away.
@@ -35,10 +35,10 @@ bool needs_mask(std::string_view key, std::string_view value) {
          classify_value(key, value) == ValueKind::secret;
 }
 
-std::string format_item(Format format, std::string_view key, const FlatKeys& parts) {
+std::string format_item(Format format, std::string_view key, const FlatKeyValues& parts) {
   if (!key.empty() && parts.size() == 1 && parts[0].key == key) return format_display_value(format, parts[0]);
   std::string text;
-  for (const FlatKey& entry : parts) {
+  for (const FlatKeyValue& entry : parts) {
     const std::string_view member = std::string_view(entry.key).substr(key.size());
     text.append(text.empty() ? "{" : ", ").append(member.substr(member.starts_with('.') ? 1 : 0));
     text.append(member.empty() ? "" : ": ").append(format_display_value(format, entry));
@@ -76,16 +76,16 @@ class KeyDiffBuilder {
   void add(KeyMatching::Side side, std::size_t document) {
     const FlatDocument& values = contents_[side]->documents[document];
     std::map<std::string_view, ChangedKey> unpaired;
-    for (const FlatKeys* keys : {&values.keys, &values.empty_maps}) {
-      for (const FlatKey& value : *keys) {
-        const std::vector<const KeyMatching::Item*> enclosing = pairing_.enclosing_items(side, document, value.key);
-        ChangedKey row{.key = value.key + document_suffix(document)};
-        for (const KeyMatching::Item* item : enclosing) {
+    for (const FlatKeyValues* keys : {&values.keys, &values.empty_maps}) {
+      for (const FlatKeyValue& value : *keys) {
+        const std::vector<const KeyMatching::ListItem*> enclosing = pairing_.enclosing_items(side, document, value.key);
+        ChangedKey row{.key = value.key + format_document_suffix(document)};
+        for (const KeyMatching::ListItem* item : enclosing) {
           if (!item->name.empty()) row.item_name = display_name(side, document, *item, value);
           if (side == KeyMatching::after && item->moved && moved_.insert(item).second)
             add_moved(document, *item, value, row);
         }
-        const FlatKey* const other = pairing_.counterpart_value(side, document, value.key);
+        const FlatKeyValue* const other = pairing_.counterpart_value(side, document, value.key);
         if (side == KeyMatching::after && other == nullptr) added_.emplace(document, value.key);
         if (!enclosing.back()->counterpart_index) {
           unpaired.try_emplace(enclosing.back()->key, std::move(row))
@@ -101,7 +101,7 @@ class KeyDiffBuilder {
     }
     for (auto& [key, row] : unpaired) {
       row.key = item_row_key(key, document);
-      row.kind = RowKind::item;
+      row.kind = RowKind::whole_item;
       (side == KeyMatching::after ? row.after : row.before) = format_item(formats_[side], key, row.item_values);
       rows_.push_back(std::move(row));
     }
@@ -115,10 +115,10 @@ class KeyDiffBuilder {
     rows_.push_back(std::move(row));
   }
 
-  void compare(std::size_t document, const FlatKey& old, const FlatKey& current, const ChangedKey& row) {
+  void compare(std::size_t document, const FlatKeyValue& old, const FlatKeyValue& current, const ChangedKey& row) {
     const std::size_t old_document = *pairing_.counterpart_document(KeyMatching::after, document);
     if (!is_same_value(formats_[0], old, formats_[1], current))
-      add_row(row, RowKind::value, format_masked(KeyMatching::before, old_document, old), format_masked(KeyMatching::after, document, current));
+      add_row(row, RowKind::value_changed, format_masked(KeyMatching::before, old_document, old), format_masked(KeyMatching::after, document, current));
     const VerbatimPaths &old_paths = contents_[0]->paths[old_document], &paths = contents_[1]->paths[document];
     const std::string& from = old_paths.contains(old.key) ? old_paths.at(old.key) : old.key;
     const std::string& to = paths.contains(current.key) ? paths.at(current.key) : current.key;
@@ -127,34 +127,34 @@ class KeyDiffBuilder {
   }
 
   // The order of keys counts only among patterns such as /admin/**, of which readers take the first that matches.
-  void compare_order(const KeyMatching::Item& item, const FlatKey& old, const ChangedKey& row) {
-    const FlatKey* const previous = std::exchange(last_pattern_[&item], &old);
+  void compare_order(const KeyMatching::ListItem& item, const FlatKeyValue& old, const ChangedKey& row) {
+    const FlatKeyValue* const previous = std::exchange(last_pattern_[&item], &old);
     if (previous != nullptr && std::less()(&old, previous))
       add_row(row, RowKind::moved, "before " + previous->key, "after " + previous->key);
   }
 
-  std::string format_masked(KeyMatching::Side side, std::size_t document, const FlatKey& value) const {
+  std::string format_masked(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
     return format_display_value(formats_[side], apply_mask(side, document, value));
   }
 
-  bool should_mask(KeyMatching::Side side, std::size_t document, const FlatKey& value) const {
-    return !mask_.empty() && needs_mask(classification_key(values_[side][document], value.key), value.value);
+  bool should_mask(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
+    return !mask_.empty() && needs_mask(resolve_classification_key(values_[side][document], value.key), value.value);
   }
 
-  FlatKey apply_mask(KeyMatching::Side side, std::size_t document, const FlatKey& value) const {
-    return should_mask(side, document, value) ? FlatKey{value.key, std::string(mask_)} : value;
+  FlatKeyValue apply_mask(KeyMatching::Side side, std::size_t document, const FlatKeyValue& value) const {
+    return should_mask(side, document, value) ? FlatKeyValue{value.key, std::string(mask_)} : value;
   }
 
   // The name can be a password, or the part of one before its "=".
-  std::string_view display_name(KeyMatching::Side side, std::size_t document, const KeyMatching::Item& item,
-                              const FlatKey& value) const {
+  std::string_view display_name(KeyMatching::Side side, std::size_t document, const KeyMatching::ListItem& item,
+                              const FlatKeyValue& value) const {
     const std::string_view name = item.name.substr(0, kMaxItemName);
     if (mask_.empty() || name.starts_with('-')) return name;
     const bool is_hidden = needs_mask("key", name) || (value.value.starts_with(name) && should_mask(side, document, value));
     return is_hidden ? std::string_view() : name;
   }
 
-  void add_moved(std::size_t document, const KeyMatching::Item& item, const FlatKey& first, ChangedKey row) {
+  void add_moved(std::size_t document, const KeyMatching::ListItem& item, const FlatKeyValue& first, ChangedKey row) {
     if (item.key == first.key && item.name.empty())
       row.item_name = escape_unprintable(format_masked(KeyMatching::after, document, first), kMaxItemName);
     row.key = item_row_key(item.key, document);
@@ -163,10 +163,10 @@ class KeyDiffBuilder {
   }
 
   // Whether an old [] or {} has got members, whose rows say all.
-  bool was_filled(std::size_t document, const FlatKey& value) const {
-    if (value.type != ValueType::empty_list && value.type != ValueType::empty_map) return false;
+  bool was_filled(std::size_t document, const FlatKeyValue& value) const {
+    if (value.type != FlatValueType::empty_list && value.type != FlatValueType::empty_map) return false;
     const std::string inside =
-        *pairing_.counterpart_key(KeyMatching::before, document, value.key) + (value.type == ValueType::empty_list ? '[' : '.');
+        *pairing_.counterpart_key(KeyMatching::before, document, value.key) + (value.type == FlatValueType::empty_list ? '[' : '.');
     const std::size_t other = *pairing_.counterpart_document(KeyMatching::before, document);
     const auto found = added_.lower_bound({other, inside});
     return found != added_.end() && found->first == other && found->second.starts_with(inside);
@@ -177,8 +177,8 @@ class KeyDiffBuilder {
   const KeyMatching& pairing_;
   const std::string_view mask_;
   std::array<std::vector<ValuesByKey>, 2> values_;  // by side and document; only with a mask
-  std::set<const KeyMatching::Item*> moved_;
-  std::map<const KeyMatching::Item*, const FlatKey*> last_pattern_;  // its value on the old side
+  std::set<const KeyMatching::ListItem*> moved_;
+  std::map<const KeyMatching::ListItem*, const FlatKeyValue*> last_pattern_;  // its value on the old side
   std::set<std::pair<std::size_t, std::string_view>> added_;     // document and key
   std::vector<ChangedKey> rows_;
 };
@@ -217,8 +217,8 @@ class TextLines {
     std::size_t number = 0;
     std::string_view text;
     std::string skeleton{};  // the text with a newline in the place of each value
-    FlatKeys values{};
-    FlatKeys continued{};       // the beginning of a value of several lines to which it belongs
+    FlatKeyValues values{};
+    FlatKeyValues continued{};       // the beginning of a value of several lines to which it belongs
     bool needs_quotes = false;  // to show blanks at its end, and in XML at its beginning
   };
 
@@ -276,12 +276,12 @@ class TextLines {
   std::string text_;
 };
 
-std::string mask_line_value(const FlatKey& value, std::string_view mask) {
+std::string mask_line_value(const FlatKeyValue& value, std::string_view mask) {
   return !mask.empty() && needs_mask(value.key, value.value) ? std::string(mask) : value.value;
 }
 
 std::string format_masked_line(const TextLines::Line& line, std::string_view mask) {
-  const auto is_secret = [](const FlatKey& entry) { return needs_mask(entry.key, entry.value); };
+  const auto is_secret = [](const FlatKeyValue& entry) { return needs_mask(entry.key, entry.value); };
   // A line without values, such as a comment, can be an old setting.
   const auto names_password = [](const std::string& word) { return needs_mask(word, "x"); };
   if (!mask.empty() && (std::ranges::any_of(line.continued, is_secret) ||
@@ -297,7 +297,7 @@ std::string format_masked_line(const TextLines::Line& line, std::string_view mas
 
 ChangedKey make_line_row(TextLines::Line line, std::optional<std::string> ChangedKey::* side, std::string_view mask) {
   std::string text = format_masked_line(line, mask);
-  ChangedKey row{.kind = RowKind::item, .item_values = std::move(line.values), .line = line.number};
+  ChangedKey row{.kind = RowKind::whole_item, .item_values = std::move(line.values), .line = line.number};
   row.item_values.insert(row.item_values.end(), line.continued.begin(), line.continued.end());
   row.key = row.item_values.size() == 1 ? row.item_values[0].key : fmt::format("line {}", line.number);
   row.*side = std::move(text);
@@ -355,7 +355,7 @@ class LineDiffBuilder {
 
   void add_values(const TextLines::Line& old, const TextLines::Line& line, std::vector<ChangedKey>& rows) const {
     for (std::size_t i = 0; i < old.values.size(); ++i) {
-      const FlatKey& current = line.values[i];
+      const FlatKeyValue& current = line.values[i];
       if (old.values[i].value != current.value) {
         rows.push_back({.key = current.key,
                         .before = mask_line_value(old.values[i], mask_),
@@ -445,7 +445,7 @@ std::optional<VerbatimKeys> flatten_for_diff(Format format, std::string_view con
     if (!parsed) return std::nullopt;
     keys = *std::move(parsed);
   } else if (!content.empty()) {
-    auto parsed = flatten(format, content);
+    auto parsed = flatten_config(format, content);
     if (!parsed) return std::nullopt;
     keys.documents = *std::move(parsed);
   }
@@ -475,22 +475,22 @@ std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_
   return KeyDiffBuilder({old_format, new_format}, {&*old, &*current}, pairing, mask).take_sorted_rows();
 }
 
-bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after) {
+bool is_same_value(Format old_format, const FlatKeyValue& before, Format new_format, const FlatKeyValue& after) {
   return before.value == after.value &&
          (before.type == after.type || is_untyped_format(old_format) || is_untyped_format(new_format));
 }
 
-std::string format_display_value(Format format, const FlatKey& value) {
-  if (value.type == ValueType::null) return "null";
-  if (value.type == ValueType::empty_list) return "[]";
-  if (value.type == ValueType::empty_map) return "{}";
+std::string format_display_value(Format format, const FlatKeyValue& value) {
+  if (value.type == FlatValueType::null) return "null";
+  if (value.type == FlatValueType::empty_list) return "[]";
+  if (value.type == FlatValueType::empty_map) return "{}";
   const std::string& text = value.value;
-  if (value.type != ValueType::text || is_untyped_format(format)) return text;
+  if (value.type != FlatValueType::text || is_untyped_format(format)) return text;
   const bool needs_quotes = !is_safe_unquoted_string(text) || text.starts_with('"') || is_in_word_list(text, "[] {}");
   return needs_quotes ? '"' + text + '"' : text;
 }
 
-std::string document_suffix(std::size_t document_index) {
+std::string format_document_suffix(std::size_t document_index) {
   return document_index == 0 ? "" : fmt::format(" (document {})", document_index + 1);
 }
 

@@ -18,17 +18,17 @@ namespace cc {
 // So a removed row can have the same key as another row.
 struct ChangedKey {
   enum class Kind {
-    value,  // `before` and `after` are as format_display_value() writes them
-    item,   // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
+    value_changed,  // `before` and `after` are as format_display_value() writes them
+    whole_item,   // a new or removed list item, document or line, as a whole: "{id: cart, path: /cart}"
     moved,  // an item, a document, a line or a key has another place; `before` and `after` name the places
   };
 
-  // The flat key, with document_suffix(): "a.b (document 2)". A whole document is "(document 2)". In XML and text, the
+  // The flat key, with format_document_suffix(): "a.b (document 2)". A whole document is "(document 2)". In XML and text, the
   // key of ../keys/text_values.h, or "line 7".
   std::string key{};
   std::optional<std::string> before{}, after{};  // nullopt if the key does not exist
-  Kind kind = Kind::value;
-  FlatKeys item_values{};         // of an item or a document: its values, with their flat keys. Judge secrets by these
+  Kind kind = Kind::value_changed;
+  FlatKeyValues item_values{};         // of an item or a document: its values, with their flat keys. Judge secrets by these
   std::string item_name{};  // what identifies the list item or document around a value, such as its id. It is a value
   std::size_t line = 0;     // only in XML and text, from 1
 };
@@ -41,16 +41,16 @@ struct ChangedKey {
 // `normalize_name` is for the contents of two environments. With it, two lines that have one key are also one row if they
 // differ in more than the value, for example in a comment.
 //
-// Returns nullopt if `deadline` passes. Takes near-linear time. requires: both are empty or pass check_format()
+// Returns nullopt if `deadline` passes. Takes near-linear time. requires: both are empty or pass validate_syntax()
 std::optional<std::vector<ChangedKey>> diff_keys(Format old_format, std::string_view before, Format new_format,
                                                     std::string_view after, const Deadline& deadline = {},
                                                     std::string_view mask = {}, const KeyMatching::NameNormalizer& normalize_name = {});
 
 // Whether diff_keys() has no row for two values.
-bool is_same_value(Format old_format, const FlatKey& before, Format new_format, const FlatKey& after);
+bool is_same_value(Format old_format, const FlatKeyValue& before, Format new_format, const FlatKeyValue& after);
 // A value so that its type shows: null, [], {}, and quotes around a text that looks like another type, such as "7".
-std::string format_display_value(Format format, const FlatKey& value);
+std::string format_display_value(Format format, const FlatKeyValue& value);
 // "" for the first document, which has the index 0, then " (document 2)".
-std::string document_suffix(std::size_t document_index);
+std::string format_document_suffix(std::size_t document_index);
 
 }  // namespace cc

@@ -180,9 +180,9 @@ TEST(ChangedKeysTest, EndAtTheDeadline) {
 }
 
 TEST(PairingTest, DoesNotIdentifyItemsByIgnoredValues) {
-  const auto before = flatten(Format::yaml, "l: [{path: /a, url: x}, {path: /b, url: y}]");
-  const auto after = flatten(Format::yaml, "l: [{path: /c, url: x}, {path: /a, url: y}]");
-  const KeyMatching pairing(*before, *after, [](const FlatKey& entry) { return entry.key.ends_with("url"); });
+  const auto before = flatten_config(Format::yaml, "l: [{path: /a, url: x}, {path: /b, url: y}]");
+  const auto after = flatten_config(Format::yaml, "l: [{path: /c, url: x}, {path: /a, url: y}]");
+  const KeyMatching pairing(*before, *after, [](const FlatKeyValue& entry) { return entry.key.ends_with("url"); });
   EXPECT_EQ(pairing.counterpart_key(KeyMatching::before, 0, "l[0].url"), "l[1].url");
   EXPECT_EQ(pairing.counterpart_key(KeyMatching::before, 0, "l[1].url"), std::nullopt);
 }
@@ -337,8 +337,8 @@ class RowApplier {
   // `from` and `to`: the paths of the sample in the old and in the new document.
   Sample apply(const Sample& old, const std::string& from, const std::string& to) {
     Sample result;
-    if (!old.value.empty() && take(removed_, from, Kind::value) == nullptr) result.value = old.value;
-    if (const ChangedKey* const row = take(new_, to, Kind::value)) {
+    if (!old.value.empty() && take(removed_, from, Kind::value_changed) == nullptr) result.value = old.value;
+    if (const ChangedKey* const row = take(new_, to, Kind::value_changed)) {
       EXPECT_EQ(row->before.value_or(""), result.value);
       EXPECT_NE(row->before, row->after);
       result.value = *row->after;
@@ -376,7 +376,7 @@ class RowApplier {
     }
     std::vector<std::size_t> staying;
     for (std::size_t i = old.size(); i-- > 0;) {
-      if (const ChangedKey* const row = take(removed_, at(from, i), Kind::item)) {
+      if (const ChangedKey* const row = take(removed_, at(from, i), Kind::whole_item)) {
         EXPECT_TRUE(parse_displayed_sample(*row->before) == old[i]) << *row->before;
       } else if (std::ranges::none_of(moved, [&](const auto& entry) { return entry.second == i; })) {
         staying.push_back(i);
@@ -384,7 +384,7 @@ class RowApplier {
     }
     std::vector<Sample> result;
     for (std::size_t j = 0;; ++j) {
-      if (const ChangedKey* const row = take(new_, at(to, j), Kind::item)) {
+      if (const ChangedKey* const row = take(new_, at(to, j), Kind::whole_item)) {
         result.push_back(parse_displayed_sample(*row->after));
         continue;
       }
@@ -447,7 +447,7 @@ void check_line_rows(unsigned seed, Format format) {
   for (const ChangedKey& row : *rows) {
     if (!row.before) before.insert(row_line(row), *row.after);
     if (row.kind == ChangedKey::Kind::moved) before.insert(row_line(row), old[old_index(row)]);
-    if (row.kind == ChangedKey::Kind::value)
+    if (row.kind == ChangedKey::Kind::value_changed)
       row_line(row)->replace(row_line(row)->find(*row.before), row.before->size(), *row.after);
   }
   EXPECT_EQ(before, after) << seed;

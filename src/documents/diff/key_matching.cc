@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, 7> kIdentifierMembers{".id",     ".name",
 // A list item or a document, with all values below it.
 struct Subtree {
   struct Value {
-    const FlatKey* flat;
+    const FlatKeyValue* flat;
     bool is_significant;  // false if it is ignored
   };
   std::string_view key{};
@@ -34,12 +34,12 @@ struct Subtree {
   std::size_t counterpart = kUnpaired;
 
   std::string_view member(const Value& value) const { return std::string_view(value.flat->key).substr(key.size()); }
-  const FlatKey* find(std::string_view expected) const {
+  const FlatKeyValue* find(std::string_view expected) const {
     for (const Value& entry : values)
       if (entry.is_significant && member(entry) == expected && !entry.flat->value.empty()) return entry.flat;
     return nullptr;
   }
-  void set_name(const FlatKey* found, const KeyMatching::NameNormalizer& normalize_name) {
+  void set_name(const FlatKeyValue* found, const KeyMatching::NameNormalizer& normalize_name) {
     if (found == nullptr) return;
     name = found->value;
     identity = normalize_name ? normalize_name(*found) : found->value;
@@ -213,12 +213,12 @@ class KeyMatching::Builder {
     Subtrees trees;
     for (const FlatDocument& document : documents) {
       Subtree& tree = trees.emplace_back();
-      for (const FlatKey& entry : document.keys)
+      for (const FlatKeyValue& entry : document.keys)
         tree.values.push_back({&entry, !is_ignored_ || !is_ignored_(entry)});
-      for (const FlatKey& entry : document.empty_maps)
+      for (const FlatKeyValue& entry : document.empty_maps)
         tree.values.push_back({&entry, true});
       tree.set_name(tree.find("metadata.name"), normalize_name_);
-      const FlatKey* const kind = tree.find("kind");
+      const FlatKeyValue* const kind = tree.find("kind");
       tree.identity = fmt::format("{}\n{}\n{}", fmt::join(document.profile_expressions, ","), kind == nullptr ? "" : kind->value,
                                   tree.identity);
       Document& known = out_.documents_[side].emplace_back();
@@ -235,7 +235,7 @@ class KeyMatching::Builder {
     for (const Side side : {before, after}) {
       for (std::size_t i = 0; i < lists[side].size(); ++i) {
         const Subtree& tree = lists[side][i];
-        Item& item = out_.documents_[side][depth == 0 ? i : document_[side]].items[tree.key];
+        ListItem& item = out_.documents_[side][depth == 0 ? i : document_[side]].items[tree.key];
         item = {.key = tree.key, .name = tree.name};
         if (tree.counterpart == kUnpaired) continue;
         item.counterpart_index = tree.counterpart;
@@ -257,7 +257,7 @@ class KeyMatching::Builder {
       const std::size_t from = trees[side]->key.size();
       for (const Subtree::Value& value : trees[side]->values) {
         const std::string_view key = value.flat->key;
-        const std::size_t at = depth > kMaxListIndexes ? std::string_view::npos : find_list_index(key, from);
+        const std::size_t at = depth > kMaxListIndexesPerKey ? std::string_view::npos : find_list_index_offset(key, from);
         if (at == std::string_view::npos) continue;
         const std::string_view digits = key.substr(at + 1, key.find(']', at) - at - 1);
         if (digits.size() > 9 || (digits.size() > 1 && digits[0] == '0')) continue;
@@ -301,29 +301,29 @@ bool is_item_identifier_key(std::string_view key) {
   return end != std::string_view::npos && std::ranges::find(kIdentifierMembers, key.substr(end + 1)) != kIdentifierMembers.end();
 }
 
-std::optional<std::size_t> KeyMatching::counterpart_document(Side side, std::size_t document) const {
-  return documents_[side][document].items.at("").counterpart_index;
+std::optional<std::size_t> KeyMatching::counterpart_document(Side side, std::size_t document_index) const {
+  return documents_[side][document_index].items.at("").counterpart_index;
 }
 
-std::vector<const KeyMatching::Item*> KeyMatching::enclosing_items(Side side, std::size_t document, std::string_view key) const {
-  const auto& items = documents_[side][document].items;
-  std::vector<const Item*> enclosing{&items.at("")};
-  for (const std::size_t at : find_list_indexes(key))
+std::vector<const KeyMatching::ListItem*> KeyMatching::enclosing_items(Side side, std::size_t document_index, std::string_view key) const {
+  const auto& items = documents_[side][document_index].items;
+  std::vector<const ListItem*> enclosing{&items.at("")};
+  for (const std::size_t at : find_list_index_offsets(key))
     if (const auto item = items.find(key.substr(0, key.find(']', at) + 1)); item != items.end())
       enclosing.push_back(&item->second);
   return enclosing;
 }
 
-std::optional<std::string> KeyMatching::counterpart_key(Side side, std::size_t document, std::string_view key) const {
-  const Item& item = *enclosing_items(side, document, key).back();
+std::optional<std::string> KeyMatching::counterpart_key(Side side, std::size_t document_index, std::string_view key) const {
+  const ListItem& item = *enclosing_items(side, document_index, key).back();
   if (!item.counterpart_index) return std::nullopt;
   return std::string(item.counterpart_key).append(key.substr(item.key.size()));
 }
 
-const FlatKey* KeyMatching::counterpart_value(Side side, std::size_t document, std::string_view key) const {
-  const auto name = counterpart_key(side, document, key);
+const FlatKeyValue* KeyMatching::counterpart_value(Side side, std::size_t document_index, std::string_view key) const {
+  const auto name = counterpart_key(side, document_index, key);
   if (!name) return nullptr;
-  const auto& values = documents_[1 - side][*counterpart_document(side, document)].values;
+  const auto& values = documents_[1 - side][*counterpart_document(side, document_index)].values;
   const auto found = values.find(*name);
   return found == values.end() ? nullptr : found->second;
 }

@@ -26,11 +26,11 @@ class KeyMatching {
   enum Side { before, after };
   // Values that say nothing about which item it is, such as environment-specific ones. It gets elements of
   // FlatDocument::keys, of both sides, each once.
-  using KeyPredicate = std::function<bool(const FlatKey&)>;
+  using KeyPredicate = std::function<bool(const FlatKeyValue&)>;
   // What identifies an item that has this name, if different names can mean the same item; "" for nothing.
-  using NameNormalizer = std::function<std::string(const FlatKey& name)>;
+  using NameNormalizer = std::function<std::string(const FlatKeyValue& name)>;
   // A list item, or a document.
-  struct Item {
+  struct ListItem {
     std::string_view key{};              // "routes[2]"; "" for a document
     std::string_view name{};             // the value that identifies it; "" if it has none
     std::optional<std::size_t> counterpart_index{};  // its index on the other side
@@ -43,20 +43,20 @@ class KeyMatching {
           const Deadline& deadline = {}, const NameNormalizer& normalize_name = {});
 
   // The index of the same document on the other side.
-  std::optional<std::size_t> counterpart_document(Side side, std::size_t document) const;
+  std::optional<std::size_t> counterpart_document(Side side, std::size_t document_index) const;
   // The name that a key, a list or an item has on the other side, whether it exists there or not: "routes[3].uri" for
   // "routes[2].uri". nullopt if the other side lacks its list item or its document.
-  std::optional<std::string> counterpart_key(Side side, std::size_t document, std::string_view key) const;
+  std::optional<std::string> counterpart_key(Side side, std::size_t document_index, std::string_view key) const;
   // The value of that key on the other side; null if there is none.
-  const FlatKey* counterpart_value(Side side, std::size_t document, std::string_view key) const;
+  const FlatKeyValue* counterpart_value(Side side, std::size_t document_index, std::string_view key) const;
   // The document, then the list items that contain the key, or are it. Ends with the first that the other side lacks.
-  std::vector<const Item*> enclosing_items(Side side, std::size_t document, std::string_view key) const;
+  std::vector<const ListItem*> enclosing_items(Side side, std::size_t document_index, std::string_view key) const;
 
  private:
   class Builder;
   struct Document {
-    std::unordered_map<std::string_view, Item> items;
-    std::unordered_map<std::string_view, const FlatKey*> values;
+    std::unordered_map<std::string_view, ListItem> items;
+    std::unordered_map<std::string_view, const FlatKeyValue*> values;
   };
   std::array<std::vector<Document>, 2> documents_;  // by side
 };

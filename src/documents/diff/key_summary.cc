@@ -23,9 +23,9 @@ std::size_t total_change_bytes(const std::vector<ChangedKey>& changes) {
 
 }  // namespace
 
-void KeySummarizer::add(std::string_view address, Format old_format, std::string_view before, Format new_format,
+void KeySummarizer::add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
                         std::string_view after) {
-  const std::uint64_t limit = bytes_ > kMaxSummarizedBytes ? 0 : kMaxSummarizedContentBytes;
+  const std::uint64_t limit = processed_bytes_ > kMaxSummarizedBytes ? 0 : kMaxSummarizedContentBytes;
   const std::uint64_t old_cost = estimate_parse_cost(old_format, before, limit),
                       new_cost = estimate_parse_cost(new_format, after, limit);
   if (std::max(old_cost, new_cost) > limit) {
@@ -33,39 +33,39 @@ void KeySummarizer::add(std::string_view address, Format old_format, std::string
     return;
   }
   auto changes = diff_keys(old_format, before, new_format, after).value_or(std::vector<ChangedKey>());
-  bytes_ += old_cost + new_cost + total_change_bytes(changes);
-  if (changes.empty() || bytes_ > kMaxSummarizedBytes) {
+  processed_bytes_ += old_cost + new_cost + total_change_bytes(changes);
+  if (changes.empty() || processed_bytes_ > kMaxSummarizedBytes) {
     add_unsummarized();
     return;
   }
   for (ChangedKey& change : changes) {
-    ChangeStats& configs = configs_[Change(std::move(change.key), std::move(change.before), std::move(change.after))];
-    ++configs.count;
+    ChangeStats& configs = stats_by_change_[Change(std::move(change.key), std::move(change.before), std::move(change.after))];
+    ++configs.config_count;
     configs.last_address_index = addresses_.size();
   }
   addresses_.emplace_back(address);
 }
 
-KeySummary KeySummarizer::summarize(std::size_t max_keys) const {
+KeyDiffSummary KeySummarizer::summarize(std::size_t max_keys) const {
   using Entry = std::pair<const Change, ChangeStats>;
   std::vector<const Entry*> ranked;
-  ranked.reserve(configs_.size());
-  for (const Entry& change : configs_)
+  ranked.reserve(stats_by_change_.size());
+  for (const Entry& change : stats_by_change_)
     ranked.push_back(&change);
   const auto weight = [](const Entry* change) {
     const auto& [key, before, after] = change->first;
-    return std::pair(change->second.count, before.has_value() && after.has_value());
+    return std::pair(change->second.config_count, before.has_value() && after.has_value());
   };
   std::ranges::sort(ranked, [&](const Entry* a, const Entry* b) {
     return weight(a) != weight(b) ? weight(a) > weight(b) : a->first < b->first;
   });
   ranked.resize(std::min(ranked.size(), max_keys));
-  KeySummary summary{.omitted_key_count = static_cast<std::uint32_t>(configs_.size() - ranked.size()),
-                     .omitted_config_count = other_configs_};
+  KeyDiffSummary summary{.omitted_key_count = static_cast<std::uint32_t>(stats_by_change_.size() - ranked.size()),
+                     .omitted_config_count = unsummarized_count_};
   for (const Entry* const change : ranked) {
     const auto& [key, before, after] = change->first;
     KeyChangeSummary summarized{
-        .key = escape_unprintable(key, kMaxSummaryTextBytes), .before = before, .after = after, .config_count = change->second.count};
+        .key = escape_unprintable(key, kMaxSummaryTextBytes), .before = before, .after = after, .config_count = change->second.config_count};
     if (summarized.config_count == 1) summarized.config_address = addresses_[change->second.last_address_index];
     abbreviate_values(summarized.before, summarized.after, kMaxSummaryTextBytes);
     summary.keys.push_back(std::move(summarized));

@@ -19,26 +19,26 @@ namespace cc {
 class KeySummarizer {
  public:
   // The change of one config; "" for a content that does not exist. It counts as another config if it has the same
-  // keys and values, or is too large. requires: both contents pass check_format()
-  void add(std::string_view address, Format old_format, std::string_view before, Format new_format,
+  // keys and values, or is too large. requires: both contents pass validate_syntax()
+  void add_config(std::string_view address, Format old_format, std::string_view before, Format new_format,
            std::string_view after);
   // A config whose contents are secret or unknown.
-  void add_unsummarized() { ++other_configs_; }
+  void add_unsummarized() { ++unsummarized_count_; }
 
-  KeySummary summarize(std::size_t max_keys) const;
+  KeyDiffSummary summarize(std::size_t max_keys) const;
 
  private:
   using Change = std::tuple<std::string, std::optional<std::string>, std::optional<std::string>>;  // key, before, after
 
   struct ChangeStats {
-    std::uint32_t count = 0;
+    std::uint32_t config_count = 0;
     std::size_t last_address_index = 0;  // index in addresses_
   };
 
   std::vector<std::string> addresses_;
-  std::map<Change, ChangeStats> configs_;
-  std::uint32_t other_configs_ = 0;
-  std::size_t bytes_ = 0;  // of compared contents and of changes, which aliases can make larger than their content
+  std::map<Change, ChangeStats> stats_by_change_;
+  std::uint32_t unsummarized_count_ = 0;
+  std::size_t processed_bytes_ = 0;  // of compared contents and of changes, which aliases can make larger than their content
 };
 
 }  // namespace cc

@@ -6,7 +6,7 @@
 namespace cc {
 namespace {
 
-std::vector<std::string> summary_lines(const KeySummary& summary) {
+std::vector<std::string> summary_lines(const KeyDiffSummary& summary) {
   std::vector<std::string> lines;
   for (const KeyChangeSummary& entry : summary.keys) {
     lines.push_back(
@@ -17,11 +17,11 @@ std::vector<std::string> summary_lines(const KeySummary& summary) {
 
 TEST(KeySummary, GroupsEqualChangesOfAllFormats) {
   KeySummarizer summarizer;
-  summarizer.add("a", Format::yaml, "redis: {timeout: 200}\n", Format::yaml, "redis: {timeout: 500}\n");
-  summarizer.add("b", Format::properties, "redis.timeout=200\n", Format::properties, "redis.timeout=500\n");
-  summarizer.add("c", Format::properties, "redis.timeout=300\n", Format::properties, "redis.timeout=500\n");
-  summarizer.add("d", Format::text, "", Format::json, R"({"added": 1})");
-  summarizer.add("e", Format::json, R"({"deleted": 2})", Format::text, "");
+  summarizer.add_config("a", Format::yaml, "redis: {timeout: 200}\n", Format::yaml, "redis: {timeout: 500}\n");
+  summarizer.add_config("b", Format::properties, "redis.timeout=200\n", Format::properties, "redis.timeout=500\n");
+  summarizer.add_config("c", Format::properties, "redis.timeout=300\n", Format::properties, "redis.timeout=500\n");
+  summarizer.add_config("d", Format::text, "", Format::json, R"({"added": 1})");
+  summarizer.add_config("e", Format::json, R"({"deleted": 2})", Format::text, "");
   EXPECT_THAT(
       summary_lines(summarizer.summarize(10)),
       testing::ElementsAre("redis.timeout 200 500 2", "redis.timeout 300 500 1", "added - 1 1", "deleted 2 - 1"));
@@ -30,9 +30,9 @@ TEST(KeySummary, GroupsEqualChangesOfAllFormats) {
 
 TEST(KeySummary, NamesTheConfigOfAChangeThatOnlyOneHas) {
   KeySummarizer summarizer;
-  summarizer.add("first", Format::yaml, "a: 1\n", Format::yaml, "a: 2\n");
-  summarizer.add("second", Format::yaml, "a: 1\n", Format::yaml, "a: 2\nb: 3\n");
-  const KeySummary summary = summarizer.summarize(10);
+  summarizer.add_config("first", Format::yaml, "a: 1\n", Format::yaml, "a: 2\n");
+  summarizer.add_config("second", Format::yaml, "a: 1\n", Format::yaml, "a: 2\nb: 3\n");
+  const KeyDiffSummary summary = summarizer.summarize(10);
   ASSERT_EQ(summary.keys.size(), 2u);
   EXPECT_EQ(summary.keys[0].config_address, "");
   EXPECT_EQ(summary.keys[1].config_address, "second");
@@ -40,9 +40,9 @@ TEST(KeySummary, NamesTheConfigOfAChangeThatOnlyOneHas) {
 
 TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
   KeySummarizer summarizer;
-  summarizer.add("a", Format::xml, "<a/>", Format::xml, "<a/>\n");
-  summarizer.add("b", Format::yaml, "a: 1\n", Format::yaml, "a: 1 # one\n");
-  summarizer.add("c", Format::yaml, "a: 1\n", Format::yaml, "a: " + std::string(300'000, 'x'));
+  summarizer.add_config("a", Format::xml, "<a/>", Format::xml, "<a/>\n");
+  summarizer.add_config("b", Format::yaml, "a: 1\n", Format::yaml, "a: 1 # one\n");
+  summarizer.add_config("c", Format::yaml, "a: 1\n", Format::yaml, "a: " + std::string(300'000, 'x'));
   summarizer.add_unsummarized();
   EXPECT_TRUE(summarizer.summarize(10).keys.empty());
   EXPECT_EQ(summarizer.summarize(10).omitted_config_count, 4u);
@@ -51,8 +51,8 @@ TEST(KeySummary, CountsTheConfigsThatItDoesNotDescribe) {
 TEST(KeySummary, DoesNotGroupValuesThatOnlyBeginAlike) {
   KeySummarizer summarizer;
   for (const char last : {'1', '2'})
-    summarizer.add("a", Format::properties, "a=1\n", Format::properties, "a=" + std::string(300, 'x') + last);
-  const KeySummary summary = summarizer.summarize(10);
+    summarizer.add_config("a", Format::properties, "a=1\n", Format::properties, "a=" + std::string(300, 'x') + last);
+  const KeyDiffSummary summary = summarizer.summarize(10);
   ASSERT_EQ(summary.keys.size(), 2u);
   EXPECT_EQ(summary.keys[0].after, std::string(200, 'x') + "… (100 more changed bytes)");
 }

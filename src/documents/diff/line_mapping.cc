@@ -23,7 +23,7 @@ struct KeyedLines {
   using Key = std::pair<std::size_t, std::string>;  // with its document
 
   KeyedLines(Format format, std::string_view content)
-      : documents(flatten_with_lines(format, content).value_or(FlatDocuments())) {
+      : documents(flatten_config_with_lines(format, content).value_or(FlatDocuments())) {
     for (const std::string_view line : split(content, '\n'))
       lines.push_back(line);
     keys.resize(lines.size() + 1);
@@ -34,7 +34,7 @@ struct KeyedLines {
     if (documents.empty()) return;
     std::map<std::size_t, std::size_t> by_last_line;
     for (std::size_t i = 0; i < documents.size(); ++i)
-      if (!documents[i].lines.empty()) by_last_line.emplace(std::ranges::max(documents[i].lines), i);
+      if (!documents[i].line_numbers.empty()) by_last_line.emplace(std::ranges::max(documents[i].line_numbers), i);
     for_each_key(format, content, [&](const KeyPosition& position) {
       const auto document = by_last_line.lower_bound(position.line);
       if (document == by_last_line.end() || position.line >= keys.size() || position.path.size() > kMaxKeyLength) return;
@@ -50,7 +50,7 @@ struct KeyedLines {
     for (const TextValue& value : extract_text_values(format, content)) {
       std::string key = value.indexed_scope + value.name.substr(0, kMaxKeyLength);
       if (!is_item_identifier_key(key)) key += fmt::format("[{}]", counts[key]++);
-      const auto next = std::ranges::upper_bound(lines, value.raw.data(), {}, &std::string_view::data);
+      const auto next = std::ranges::upper_bound(lines, value.raw_value.data(), {}, &std::string_view::data);
       keys[static_cast<std::size_t>(next - lines.begin())].second = key;
       documents[0].keys.push_back({std::move(key), std::string(value.value)});
     }
@@ -85,7 +85,7 @@ std::vector<std::size_t> map_unchanged_lines(Format old_format, std::string_view
     last_with_key[line] = current.keys[line].second.empty() ? last_with_key[line - 1] : line;
   }
   // With this argument it pairs only items that are more than half equal. In doubt, a comment is outdated.
-  const KeyMatching matching(old.documents, current.documents, [](const FlatKey&) { return false; });
+  const KeyMatching matching(old.documents, current.documents, [](const FlatKeyValue&) { return false; });
   std::size_t key_line = 0;  // in `after`, for the last key so far
   bool in_block = false;        // a text of YAML with lines of its own, which belong to that key
   for (std::size_t line = 1; line < old.keys.size(); ++line) {

@@ -26,11 +26,11 @@ namespace {
 using DocumentKeyMaps = std::vector<std::map<std::string, std::string>>;
 
 Result<DocumentKeyMaps> flatten_to_maps(Format format, std::string_view content) {
-  TRY(const FlatDocuments documents, flatten(format, content));
+  TRY(const FlatDocuments documents, flatten_config(format, content));
   DocumentKeyMaps out;
   for (const FlatDocument& document : documents) {
     auto& keys = out.emplace_back();
-    for (const FlatKey& entry : document.keys)
+    for (const FlatKeyValue& entry : document.keys)
       keys.emplace(entry.key, entry.value);
   }
   return out;
@@ -42,23 +42,23 @@ void for_each_key_or_item(const std::map<std::string, std::string>& keys, const 
   if (const auto itself = keys.find(key); itself != keys.end()) visit(*itself);
   const std::string items = key + "[";
   for (auto it = keys.lower_bound(items); it != keys.end() && it->first.starts_with(items); ++it) {
-    if (find_list_index(it->first, key.size()) == key.size()) visit(*it);
+    if (find_list_index_offset(it->first, key.size()) == key.size()) visit(*it);
   }
 }
 
 Result<DocumentKeyMaps> compute_expected_keys(Format format, std::string_view target, std::string_view source,
-                                    std::span<const KeyCopy> copies) {
+                                    std::span<const KeyCopySpec> copies) {
   TRY(DocumentKeyMaps expected, flatten_to_maps(format, target));
   TRY(const DocumentKeyMaps source_keys, flatten_to_maps(format, source));
-  for (const KeyCopy& copy : copies) {
-    if (copy.target_document >= expected.size()) expected.resize(copy.target_document + 1);
-    auto& keys = expected[copy.target_document];
+  for (const KeyCopySpec& copy : copies) {
+    if (copy.target_document_index >= expected.size()) expected.resize(copy.target_document_index + 1);
+    auto& keys = expected[copy.target_document_index];
     std::vector<std::string> old;
     for_each_key_or_item(keys, copy.target_key, [&](const auto& part) { old.push_back(part.first); });
     for (const std::string& old_key : old)
       keys.erase(old_key);
-    if (!copy.source_key || copy.source_document >= source_keys.size()) continue;
-    for_each_key_or_item(source_keys[copy.source_document], *copy.source_key, [&](const auto& part) {
+    if (!copy.source_key || copy.source_document_index >= source_keys.size()) continue;
+    for_each_key_or_item(source_keys[copy.source_document_index], *copy.source_key, [&](const auto& part) {
       keys.insert_or_assign(copy.target_key + part.first.substr(copy.source_key->size()), part.second);
     });
   }
@@ -71,7 +71,7 @@ std::unexpected<Error> key_not_copyable_error(std::string_view key) {
 
 // Refuses changes that would also change another key, because of an anchor or a merge key.
 Result<> verify_keys(Format format, const std::string& text, DocumentKeyMaps expected) {
-  if (auto valid = check_format(format, text); !valid)
+  if (auto valid = validate_syntax(format, text); !valid)
     return fail(std::move(valid).error().with_context(errors::InvalidWithCopiedKeys{}));
   TRY(DocumentKeyMaps current, flatten_to_maps(format, text));
   std::erase_if(current, [](const auto& keys) { return keys.empty(); });
@@ -100,11 +100,11 @@ std::string apply_edits(std::string_view content, const std::vector<TextEdit>& e
     if (edit->offset < pos) continue;  // the caller parses and checks the result
     out += content.substr(pos, edit->offset - pos);
     pos = edit->offset + edit->size;
-    if (!edit->text.contains('\n')) {
-      out += edit->text;
+    if (!edit->replacement.contains('\n')) {
+      out += edit->replacement;
       continue;
     }
-    for (const char c : edit->text) {
+    for (const char c : edit->replacement) {
       if (c == '\r') continue;
       if (c == '\n' && ends_lines_with_cr) out += '\r';
       out += c;
@@ -115,24 +115,24 @@ std::string apply_edits(std::string_view content, const std::vector<TextEdit>& e
 
 // Numbers and booleans are written without quotes, everything else with quotes.
 std::string format_literal(std::string_view value) {
-  const TreePtr plain = resolve_plain_scalar(value);
-  return plain->kind == TreeKind::value && plain->text == value ? std::string(value)
+  const TreeNodePtr plain = resolve_plain_scalar(value);
+  return plain->kind == TreeNodeKind::number_or_bool && plain->text == value ? std::string(value)
                                                                 : boost::json::serialize(boost::json::string(value));
 }
 
 // Replaces aliases by their values, because the target text does not have their anchors.
 IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::string_view content,
-                             std::span<const KeyCopy> copies) {
+                             std::span<const KeyCopySpec> copies) {
   IndexedDocument text{std::string(content), editor.locate_keys(content)};
   if (format != Format::yaml) return text;
   std::vector<TextEdit> edits;
   const auto values = flatten_to_maps(format, content);
-  for (const KeyCopy& copy : copies) {
-    const std::size_t index = copy.source_key ? text.find(copy.source_document, *copy.source_key) : KeyLocation::kNone;
-    if (index == KeyLocation::kNone || !text.keys[index].value || !text.slice(*text.keys[index].value).starts_with('*')) continue;
-    const TextSpan span = *text.keys[index].value;
-    const auto value = (*values)[copy.source_document].find(*copy.source_key);
-    if (value != (*values)[copy.source_document].end())
+  for (const KeyCopySpec& copy : copies) {
+    const std::size_t index = copy.source_key ? text.find_key_index(copy.source_document_index, *copy.source_key) : KeyLocation::kNoIndex;
+    if (index == KeyLocation::kNoIndex || !text.keys[index].value_span || !text.slice(*text.keys[index].value_span).starts_with('*')) continue;
+    const TextSpan span = *text.keys[index].value_span;
+    const auto value = (*values)[copy.source_document_index].find(*copy.source_key);
+    if (value != (*values)[copy.source_document_index].end())
       edits.push_back({span.offset, span.size, format_literal(value->second)});
   }
   if (edits.empty()) return text;
@@ -142,40 +142,40 @@ IndexedDocument expand_aliases(const KeyEditor& editor, Format format, std::stri
 }
 
 Result<std::string> copy_in_tree(const KeyEditor& editor, Format format, std::string_view target, std::string_view source_text,
-                                 std::span<const KeyCopy> copies, const Deadline& deadline) {
+                                 std::span<const KeyCopySpec> copies, const Deadline& deadline) {
   const IndexedDocument source = expand_aliases(editor, format, source_text, copies);
-  const auto find_source = [&](const KeyCopy& copy) -> const KeyLocation* {
-    const std::size_t index = source.find(copy.source_document, *copy.source_key);
-    return index == KeyLocation::kNone ? nullptr : &source.keys[index];
+  const auto find_source = [&](const KeyCopySpec& copy) -> const KeyLocation* {
+    const std::size_t index = source.find_key_index(copy.source_document_index, *copy.source_key);
+    return index == KeyLocation::kNoIndex ? nullptr : &source.keys[index];
   };
 
   // First replaces all values at once. Then adds and removes keys one by one, because each such change moves the
   // other keys.
   std::vector<TextEdit> edits;
-  std::vector<const KeyCopy*> others;
+  std::vector<const KeyCopySpec*> others;
   const IndexedDocument text{std::string(target), editor.locate_keys(target)};
-  for (const KeyCopy& copy : copies) {
-    const std::size_t index = text.find(copy.target_document, copy.target_key);
-    if (index == KeyLocation::kNone || !copy.source_key) {
+  for (const KeyCopySpec& copy : copies) {
+    const std::size_t index = text.find_key_index(copy.target_document_index, copy.target_key);
+    if (index == KeyLocation::kNoIndex || !copy.source_key) {
       others.push_back(&copy);
       continue;
     }
     const KeyLocation* const source_key = find_source(copy);
-    auto edit = source_key == nullptr ? std::nullopt : editor.replace(text, text.keys[index], source, *source_key);
+    auto edit = source_key == nullptr ? std::nullopt : editor.replace_value(text, text.keys[index], source, *source_key);
     if (!edit) return key_not_copyable_error(copy.target_key);
     edits.push_back(*std::move(edit));
   }
   std::string content = apply_edits(target, edits);
-  for (const KeyCopy* copy : others) {
+  for (const KeyCopySpec* copy : others) {
     if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
     const IndexedDocument current{content, editor.locate_keys(content)};
-    const std::size_t index = current.find(copy->target_document, copy->target_key);
+    const std::size_t index = current.find_key_index(copy->target_document_index, copy->target_key);
     std::optional<TextEdit> edit;
     if (!copy->source_key) {
-      if (index == KeyLocation::kNone) continue;
-      edit = editor.remove(current, current.keys[index]);
+      if (index == KeyLocation::kNoIndex) continue;
+      edit = editor.remove_key(current, current.keys[index]);
     } else if (const KeyLocation* const source_key = find_source(*copy)) {
-      edit = editor.add(current, copy->target_document, copy->target_key, source, *source_key);
+      edit = editor.add_key(current, copy->target_document_index, copy->target_key, source, *source_key);
     } else {
       continue;  // an alias repeats it; the caller checks that it does so in the result too
     }
@@ -193,11 +193,11 @@ std::string make_single_key_document(Format format, const std::string& literal) 
 
 // The notation of a new value for a key that had the value `old`.
 Result<std::string> choose_literal(Format format, const std::string& key, std::string_view old, std::string_view value) {
-  const TreePtr expected = resolve_plain_scalar(value);
-  const bool is_number = resolve_plain_scalar(old)->kind == TreeKind::value && expected->kind == TreeKind::value;
-  for (std::string& literal : candidate_literals(format, old, value)) {
+  const TreeNodePtr expected = resolve_plain_scalar(value);
+  const bool is_number = resolve_plain_scalar(old)->kind == TreeNodeKind::number_or_bool && expected->kind == TreeNodeKind::number_or_bool;
+  for (std::string& literal : make_literal_candidates(format, old, value)) {
     const std::string document = make_single_key_document(format, literal);
-    if (!check_format(format, document)) continue;
+    if (!validate_syntax(format, document)) continue;
     const auto parsed = flatten_to_maps(format, document);
     if (!parsed || parsed->size() != 1 || parsed->front().size() != 1 || parsed->front().begin()->first != "v") continue;
     const std::string& actual = parsed->front().begin()->second;
@@ -209,11 +209,11 @@ Result<std::string> choose_literal(Format format, const std::string& key, std::s
 Result<std::string> format_list_literal(const IndexedDocument& text, std::size_t list, std::string_view value) {
   bool has_numbers = true;
   for (const KeyLocation& item : text.keys) {
-    if (item.parent != list) continue;
+    if (item.parent_index != list) continue;
     if (item.kind != KeyLocation::Kind::scalar) {
       return fail(errors::KeyIsListOfMaps{.key = text.keys[list].key});
     }
-    has_numbers = has_numbers && item.value && resolve_plain_scalar(text.slice(*item.value))->kind == TreeKind::value;
+    has_numbers = has_numbers && item.value_span && resolve_plain_scalar(text.slice(*item.value_span))->kind == TreeNodeKind::number_or_bool;
   }
   std::vector<std::string> items;
   for (const std::string_view item : split(value, ','))
@@ -235,7 +235,7 @@ std::string make_property_lines(const DocumentKeyMaps& documents, std::size_t do
 }  // namespace
 
 Result<std::string> copy_keys(Format format, std::string_view target, std::string_view source,
-                              std::span<const KeyCopy> keys, const Deadline& deadline) {
+                              std::span<const KeyCopySpec> keys, const Deadline& deadline) {
   if (keys.empty()) return std::string(target);
   const std::string_view bom = target.starts_with(kByteOrderMark) ? kByteOrderMark : "";
   target.remove_prefix(bom.size());
@@ -256,11 +256,11 @@ Result<std::string> copy_keys(Format format, std::string_view target, std::strin
 Result<std::string> remove_key(Format format, std::string_view content, const std::string& key) {
   if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
   TRY(const DocumentKeyMaps documents, flatten_to_maps(format, content));
-  std::vector<KeyCopy> removed;
+  std::vector<KeyCopySpec> removed;
   for (std::size_t document = 0; document < documents.size(); ++document) {
     bool has_key = false;
     for_each_key_or_item(documents[document], key, [&](const auto&) { has_key = true; });
-    if (has_key) removed.push_back({.target_document = document, .target_key = key, .source_document = 0, .source_key = std::nullopt});
+    if (has_key) removed.push_back({.target_document_index = document, .target_key = key, .source_document_index = 0, .source_key = std::nullopt});
   }
   if (removed.empty()) return fail(errors::KeyNotInDocument{.key = key});
   auto changed = removed.size() == 1 ? copy_keys(format, content, content, removed) : key_not_copyable_error(key);
@@ -268,61 +268,61 @@ Result<std::string> remove_key(Format format, std::string_view content, const st
   return changed;
 }
 
-AliasedKeys find_aliased_keys(Format format, std::string_view content) {
+AliasTargetMap find_aliased_keys(Format format, std::string_view content) {
   if (format != Format::yaml || !content.contains('&') || !content.contains('*')) return {};
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  const FlatDocuments documents = flatten_with_lines(format, content).value_or(FlatDocuments());
+  const FlatDocuments documents = flatten_config_with_lines(format, content).value_or(FlatDocuments());
   const IndexedDocument text{std::string(content), get_key_editor(format).locate_keys(content)};
-  AliasedKeys repeated;
+  AliasTargetMap repeated;
   for (std::size_t document = 0; document < documents.size(); ++document) {
     std::map<std::pair<std::size_t, std::string_view>, std::string_view> written;  // keys, by line and value
     for (std::size_t i = 0; i < documents[document].keys.size(); ++i) {
-      const FlatKey& entry = documents[document].keys[i];
-      const auto [first, is_new] = written.try_emplace({documents[document].lines[i], entry.value}, entry.key);
+      const FlatKeyValue& entry = documents[document].keys[i];
+      const auto [first, is_new] = written.try_emplace({documents[document].line_numbers[i], entry.value}, entry.key);
       if (is_new) continue;
-      const std::size_t index = text.find(document, entry.key);
-      if (index == KeyLocation::kNone || (text.keys[index].value && text.slice(*text.keys[index].value).starts_with('*')))
+      const std::size_t index = text.find_key_index(document, entry.key);
+      if (index == KeyLocation::kNoIndex || (text.keys[index].value_span && text.slice(*text.keys[index].value_span).starts_with('*')))
         repeated.emplace(std::pair(document, entry.key), first->second);
     }
   }
   return repeated;
 }
 
-Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,
+Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index, const std::string& key,
                             std::string_view value) {
   const std::string_view text = content.starts_with(kByteOrderMark) ? content.substr(kByteOrderMark.size()) : content;
   if (format == Format::properties) {
     TRY(const DocumentKeyMaps documents, flatten_to_maps(format, text));
-    const KeyCopy copies{.target_document = document, .target_key = key, .source_key = key};
-    return copy_keys(format, content, make_property_lines(documents, document, key, value), {&copies, 1});
+    const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = key};
+    return copy_keys(format, content, make_property_lines(documents, document_index, key, value), {&copies, 1});
   }
   if (format == Format::env) {
     if (!is_valid_env_name(key)) return key_not_copyable_error(key);
-    const KeyCopy copies{.target_document = document, .target_key = key, .source_key = key};
+    const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = key};
     return copy_keys(format, content, key + "=" + format_env_value(value), {&copies, 1});
   }
   const IndexedDocument outlined{std::string(text), get_key_editor(format).locate_keys(text)};
-  const std::size_t index = outlined.find(document, key);
-  if (index == KeyLocation::kNone) return key_not_copyable_error(key);
+  const std::size_t index = outlined.find_key_index(document_index, key);
+  if (index == KeyLocation::kNoIndex) return key_not_copyable_error(key);
   const KeyLocation& old = outlined.keys[index];
   std::string literal;
   if (old.kind == KeyLocation::Kind::list) {
     TRY(literal, format_list_literal(outlined, index, value));
   } else {
-    TRY(literal, choose_literal(format, key, old.value ? outlined.slice(*old.value) : "", value));
+    TRY(literal, choose_literal(format, key, old.value_span ? outlined.slice(*old.value_span) : "", value));
   }
   const std::string source = make_single_key_document(format, old.tag + literal);
-  std::vector<KeyCopy> copies{{.target_document = document, .target_key = key, .source_key = "v"}};
+  std::vector<KeyCopySpec> copies{{.target_document_index = document_index, .target_key = key, .source_key = "v"}};
   TRY(const std::string changed, copy_in_tree(get_key_editor(format), format, text, source, copies, {}));
   for (const auto& [repeat, original] : find_aliased_keys(format, text))
-    if (repeat.first == document && original == key)
-      copies.push_back({.target_document = document, .target_key = repeat.second, .source_key = "v"});
+    if (repeat.first == document_index && original == key)
+      copies.push_back({.target_document_index = document_index, .target_key = repeat.second, .source_key = "v"});
   TRY(DocumentKeyMaps expected, compute_expected_keys(format, text, source, copies));
   TRYV(verify_keys(format, changed, std::move(expected)));
   return std::string(content.substr(0, content.size() - text.size())) + changed;
 }
 
-Result<std::string> set_key_multiline(Format format, std::string_view content, std::size_t document,
+Result<std::string> set_document_value_multiline(Format format, std::string_view content, std::size_t document_index,
                                     const std::string& key, const std::string& value) {
   if (std::string_view lines = value; format == Format::yaml && lines.ends_with('\n')) {
     lines.remove_suffix(1);
@@ -330,13 +330,13 @@ Result<std::string> set_key_multiline(Format format, std::string_view content, s
     for (const std::string_view line : split(lines, '\n'))
       block.append("  ").append(line).push_back('\n');
     // A block cannot have each text, such as one that begins with a blank.
-    const auto parsed = check_format(format, block) ? flatten(format, block) : Result<FlatDocuments>();
-    const KeyCopy copies{.target_document = document, .target_key = key, .source_key = "v"};
-    if (parsed && !parsed->empty() && parsed->front().keys == FlatKeys{{"v", value}}) {
+    const auto parsed = validate_syntax(format, block) ? flatten_config(format, block) : Result<FlatDocuments>();
+    const KeyCopySpec copies{.target_document_index = document_index, .target_key = key, .source_key = "v"};
+    if (parsed && !parsed->empty() && parsed->front().keys == FlatKeyValues{{"v", value}}) {
       if (auto changed = copy_keys(format, content, block, {&copies, 1})) return changed;
     }
   }
-  return set_key(format, content, document, key, value);
+  return set_document_value(format, content, document_index, key, value);
 }
 
 }  // namespace cc

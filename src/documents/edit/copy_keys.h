@@ -18,38 +18,38 @@ namespace cc {
 
 // A key with the name that flatten() returns: "server.port". Lists are copied as a whole, without an index in the
 // name: "server.hosts".
-struct KeyCopy {
-  std::size_t target_document = 0;  // in the target text, with the document numbers of flatten()
+struct KeyCopySpec {
+  std::size_t target_document_index = 0;  // in the target text, with the document numbers of flatten()
   std::string target_key;
-  std::size_t source_document = 0;
+  std::size_t source_document_index = 0;
   std::optional<std::string> source_key;  // the key in the source text; nullopt to remove `key`
 };
 
 // The result has the same flat keys as `target`, except that the copied ones have the values of `source`, in the same
 // notation. Missing keys are added next to the keys that surround them in `source`.
 //
-// requires: both texts pass check_format(), and the format has flat keys. Returns invalid_argument with the key if the
+// requires: both texts pass validate_syntax(), and the format has flat keys. Returns invalid_argument with the key if the
 // text cannot be changed this way: an alias repeats the value, or a map in braces would get a value of several lines.
 // Returns timeout after `deadline`.
 Result<std::string> copy_keys(Format format, std::string_view target, std::string_view source,
-                              std::span<const KeyCopy> keys, const Deadline& deadline = {});
+                              std::span<const KeyCopySpec> keys, const Deadline& deadline = {});
 
 // Removes a value or a whole list, and the maps that are empty afterwards. Returns not_found if there is no such key;
-// invalid_argument if several documents have it, and in the cases above. requires: `content` passes check_format()
+// invalid_argument if several documents have it, and in the cases above. requires: `content` passes validate_syntax()
 Result<std::string> remove_key(Format format, std::string_view content, const std::string& key);
 
 // By document and key: the key whose value it repeats through an alias of YAML. requires: as remove_key()
-using AliasedKeys = std::map<std::pair<std::size_t, std::string>, std::string>;
-AliasedKeys find_aliased_keys(Format format, std::string_view content);
+using AliasTargetMap = std::map<std::pair<std::size_t, std::string>, std::string>;
+AliasTargetMap find_aliased_keys(Format format, std::string_view content);
 
 // Sets the existing `key` to `value`. For a list of strings or numbers, `value` contains the new items, separated by
 // commas. Keys that repeat a single value change with it. Returns invalid_argument for other lists, and in the cases
 // above.
-Result<std::string> set_key(Format format, std::string_view content, std::size_t document, const std::string& key,
+Result<std::string> set_document_value(Format format, std::string_view content, std::size_t document_index, const std::string& key,
                             std::string_view value);
 
-// set_key(), but in YAML a value that ends with a newline is written as a block, and not as one line.
-Result<std::string> set_key_multiline(Format format, std::string_view content, std::size_t document,
+// set_document_value(), but in YAML a value that ends with a newline is written as a block, and not as one line.
+Result<std::string> set_document_value_multiline(Format format, std::string_view content, std::size_t document_index,
                                     const std::string& key, const std::string& value);
 
 }  // namespace cc

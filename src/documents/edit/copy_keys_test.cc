@@ -11,7 +11,7 @@ namespace {
 
 // `keys` have the same name in both texts; one that begins with '-' is removed.
 std::string copy(Format format, std::string_view target, std::string_view from, const std::vector<std::string>& keys) {
-  std::vector<KeyCopy> copied;
+  std::vector<KeyCopySpec> copied;
   for (const std::string& key : keys) {
     if (key.starts_with('-')) {
       copied.push_back({.target_key = key.substr(1), .source_key = {}});
@@ -182,7 +182,7 @@ TEST(CopyKeys, KeepsByteOrderMarksAndLineEnds) {
 TEST(SetKey, KeepsTheNotationOfTheOldValue) {
   const auto set = [](Format format, std::string_view content, const std::string& key, std::string_view value,
                       std::size_t document = 0) {
-    const auto changed = set_key(format, content, document, key, value);
+    const auto changed = set_document_value(format, content, document, key, value);
     return changed ? *changed : "error: " + changed.error().message;
   };
   EXPECT_EQ(set(Format::yaml, "a: 1 # x\n", "a", "2"), "a: 2 # x\n");

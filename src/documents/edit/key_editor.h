@@ -21,26 +21,26 @@ struct TextSpan {
 
 // A key of a map with its value, or an item of a list.
 struct KeyLocation {
-  static constexpr std::size_t kNone = static_cast<std::size_t>(-1);
+  static constexpr std::size_t kNoIndex = static_cast<std::size_t>(-1);
   enum class Kind : unsigned char { scalar, list, map };
 
-  std::size_t document = 0;
+  std::size_t document_index = 0;
   std::string key;             // with the name that flatten() gives it
-  std::size_t parent = kNone;  // the entry that contains it; kNone for the top level
+  std::size_t parent_index = kNoIndex;  // the entry that contains it; kNoIndex for the top level
   Kind kind = Kind::scalar;
   bool is_list_item = false;             // an item of a list
   bool in_flow_collection = false;         // the map or list that contains it has brackets
   std::size_t name_begin = 0;            // position of its name
   std::size_t name_end = 0;       // in YAML, the position after the colon
-  std::optional<TextSpan> value{};  // nullopt if the value cannot be replaced separately, because it has its own lines
-  std::string tag{};                // in YAML, the tag directly before `value`, with its blanks: "!Ref "
+  std::optional<TextSpan> value_span{};  // nullopt if the value cannot be replaced separately, because it has its own lines
+  std::string tag{};                // in YAML, the tag directly before `value_span`, with its blanks: "!Ref "
 };
 
 struct IndexedDocument {
   IndexedDocument(std::string text, std::vector<KeyLocation> keys);
 
-  // The index of an entry, or kNone. For duplicate keys the last one, because its value is used.
-  std::size_t find(std::size_t document, std::string_view key) const;
+  // The index of an entry, or kNoIndex. For duplicate keys the last one, because its value is used.
+  std::size_t find_key_index(std::size_t document_index, std::string_view key) const;
   std::string_view slice(TextSpan span) const { return std::string_view(content).substr(span.offset, span.size); }
 
   std::string content;
@@ -52,7 +52,7 @@ struct IndexedDocument {
 
 struct TextEdit {
   std::size_t offset = 0, size = 0;
-  std::string text;
+  std::string replacement;
 };
 
 // Edits for one format. The functions return nullopt if the edit is impossible.
@@ -61,13 +61,13 @@ class KeyEditor {
   virtual ~KeyEditor() = default;
   virtual std::vector<KeyLocation> locate_keys(std::string_view content) const = 0;
   // Replaces the value of `target_key` by that of `source_key`, a key of `source`.
-  virtual std::optional<TextEdit> replace(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
+  virtual std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
                                           const KeyLocation& source_key) const = 0;
   // Adds `source_key`, a key of `source`, as `key`.
-  virtual std::optional<TextEdit> add(const IndexedDocument& target, std::size_t document, std::string_view key,
+  virtual std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document_index, std::string_view key,
                                       const IndexedDocument& source, const KeyLocation& source_key) const = 0;
   // Also removes maps that are empty afterwards.
-  virtual std::optional<TextEdit> remove(const IndexedDocument& target, const KeyLocation& target_key) const = 0;
+  virtual std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const = 0;
 };
 const KeyEditor& yaml_key_editor();
 const KeyEditor& json_key_editor();
@@ -77,28 +77,28 @@ const KeyEditor& get_key_editor(Format format);
 
 // Properties consist of lines, so all keys are copied at once.
 std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_view source,
-                                          std::span<const KeyCopy> keys);
+                                          std::span<const KeyCopySpec> keys);
 // Likewise.
-std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source, std::span<const KeyCopy> keys);
+std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source, std::span<const KeyCopySpec> keys);
 
 // The position for a new key.
 struct InsertionPoint {
-  std::size_t parent = KeyLocation::kNone;    // the map in `target`
+  std::size_t parent_index = KeyLocation::kNoIndex;    // the map in `target`
   std::vector<const KeyLocation*> missing_parents{};  // missing maps, as in `source`, that must be created in it, the outermost first
-  std::vector<std::size_t> siblings{};    // existing keys of the map
-  std::size_t previous_sibling = KeyLocation::kNone;     // the sibling before the new key; kNone if the map is empty
+  std::vector<std::size_t> sibling_indexes{};    // existing keys of the map
+  std::size_t previous_sibling_index = KeyLocation::kNoIndex;     // the sibling before the new key; kNoIndex if the map is empty
 };
-std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document, std::string_view key,
+std::optional<InsertionPoint> find_insertion_point(const IndexedDocument& target, std::size_t document_index, std::string_view key,
                                          const IndexedDocument& source, const KeyLocation& source_key);
 
 // The outermost map that contains only this key, or the key itself.
-const KeyLocation& find_removal_root(const IndexedDocument& text, const KeyLocation& key);
+const KeyLocation& find_removal_root(const IndexedDocument& document, const KeyLocation& key);
 
 // Removes a key from a map in brackets, with the comma beside it.
-std::optional<TextEdit> remove_flow_entry(const IndexedDocument& text, const KeyLocation& key);
+std::optional<TextEdit> remove_flow_entry(const IndexedDocument& document, const KeyLocation& key);
 
 // Joins "server" and "port" to "server.port".
-std::string join_key(const std::string& path, const std::string& name);
+std::string join_key_path(const std::string& path, const std::string& name);
 
 // The beginning of the line that contains `pos`, and that of the next line.
 std::size_t line_start(std::string_view content, std::size_t pos) noexcept;

@@ -20,18 +20,18 @@ std::map<std::string_view, std::vector<EnvVariable>> env_variables_by_name(std::
 
 }  // namespace
 
-std::vector<FlatKeys> parse_untyped_documents(Format format, std::string_view content, std::vector<std::size_t>* offsets) {
+std::vector<FlatKeyValues> parse_untyped_documents(Format format, std::string_view content, std::vector<std::size_t>* offsets) {
   if (format == Format::properties) return parse_properties(content, offsets);
-  std::vector<FlatKeys> documents;
+  std::vector<FlatKeyValues> documents;
   for (EnvVariable& variable : parse_env_variables(content)) {
     documents.resize(1);
     documents.front().push_back({std::string(variable.name), std::move(variable.value)});
-    if (offsets != nullptr) offsets->push_back(variable.begin);
+    if (offsets != nullptr) offsets->push_back(variable.begin_offset);
   }
   return documents;
 }
 
-std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source, std::span<const KeyCopy> keys) {
+std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view source, std::span<const KeyCopySpec> keys) {
   auto target_variables = env_variables_by_name(target), source_variables = env_variables_by_name(source);
   // For each name of `source`: after the last line of `target` whose name precedes it there, or else at the end.
   std::map<std::string_view, std::size_t> positions;
@@ -42,11 +42,11 @@ std::vector<TextEdit> copy_env_lines(std::string_view target, std::string_view s
   }
   std::vector<TextEdit> edits;
   bool needs_newline = !target.empty() && !target.ends_with('\n');
-  for (const KeyCopy& copy : keys) {
+  for (const KeyCopySpec& copy : keys) {
     const std::vector<EnvVariable>& existing = target_variables[copy.target_key];
     if (!copy.source_key || source_variables[*copy.source_key].empty()) {
       for (const EnvVariable& variable : existing)
-        edits.push_back({variable.begin, next_line_start(target, variable.value_end) - variable.begin, ""});
+        edits.push_back({variable.begin_offset, next_line_start(target, variable.value_end) - variable.begin_offset, ""});
       continue;
     }
     const EnvVariable& source_variable = source_variables[*copy.source_key].back();

@@ -14,7 +14,7 @@ struct OpenJsonCollection {
   bool is_map;
   std::size_t owner;
   std::string path;
-  std::size_t member = KeyLocation::kNone, items = 0;
+  std::size_t member = KeyLocation::kNoIndex, items = 0;
 };
 
 std::size_t line_indentation(std::string_view content, std::size_t pos) {
@@ -24,14 +24,14 @@ std::size_t line_indentation(std::string_view content, std::size_t pos) {
 
 // The value, with its further lines indented for the position of the key.
 std::string reindent_value(const IndexedDocument& source, const KeyLocation& source_key, std::size_t indentation) {
-  return shift_indentation(source.slice(*source_key.value),
+  return shift_indentation(source.slice(*source_key.value_span),
                      static_cast<std::ptrdiff_t>(indentation) -
                          static_cast<std::ptrdiff_t>(line_indentation(source.content, source_key.name_begin)));
 }
 
 // The text between a name and its value: ": ".
 std::string_view name_separator(const IndexedDocument& text, const KeyLocation& key) {
-  return text.slice({key.name_end, key.value->offset - key.name_end});
+  return text.slice({key.name_end, key.value_span->offset - key.name_end});
 }
 
 class JsonKeyEditor final : public KeyEditor {
@@ -43,8 +43,8 @@ class JsonKeyEditor final : public KeyEditor {
       const char c = content[pos];
       if (c == '}' || c == ']') {
         if (open.empty()) return keys;
-        if (open.back().owner != KeyLocation::kNone) {
-          TextSpan& value = *keys[open.back().owner].value;
+        if (open.back().owner != KeyLocation::kNoIndex) {
+          TextSpan& value = *keys[open.back().owner].value_span;
           value.size = pos + 1 - value.offset;
         }
         open.pop_back();
@@ -54,33 +54,33 @@ class JsonKeyEditor final : public KeyEditor {
       const std::size_t begin = pos;
       const bool is_collection = c == '{' || c == '[';
       pos = skip_json_token(content, pos);
-      if (!open.empty() && open.back().is_map && open.back().member == KeyLocation::kNone) {
+      if (!open.empty() && open.back().is_map && open.back().member == KeyLocation::kNoIndex) {
         const std::string name = unquote_json_string(content.substr(begin, pos - begin));
-        keys.push_back({.key = join_key(open.back().path, name),
-                        .parent = open.back().owner,
+        keys.push_back({.key = join_key_path(open.back().path, name),
+                        .parent_index = open.back().owner,
                         .in_flow_collection = true,
                         .name_begin = begin,
                         .name_end = pos});
         open.back().member = keys.size() - 1;
         continue;
       }
-      std::size_t owner = KeyLocation::kNone;
+      std::size_t owner = KeyLocation::kNoIndex;
       std::string path = c == '[' ? "document" : "";
       if (!open.empty()) {
         OpenJsonCollection& parent = open.back();
         if (!parent.is_map) {
           keys.push_back({.key = parent.path + "[" + std::to_string(parent.items++) + "]",
-                          .parent = parent.owner,
+                          .parent_index = parent.owner,
                           .is_list_item = true,
                           .in_flow_collection = true,
                           .name_begin = begin,
                           .name_end = begin});
           parent.member = keys.size() - 1;
         }
-        owner = std::exchange(parent.member, KeyLocation::kNone);
+        owner = std::exchange(parent.member, KeyLocation::kNoIndex);
         KeyLocation& key = keys[owner];
         key.kind = c == '{' ? KeyLocation::Kind::map : c == '[' ? KeyLocation::Kind::list : KeyLocation::Kind::scalar;
-        key.value = TextSpan{begin, pos - begin};
+        key.value_span = TextSpan{begin, pos - begin};
         path = key.key;
       }
       if (is_collection) open.push_back({.is_map = c == '{', .owner = owner, .path = std::move(path)});
@@ -88,27 +88,27 @@ class JsonKeyEditor final : public KeyEditor {
     return keys;
   }
 
-  std::optional<TextEdit> replace(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
+  std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
                                   const KeyLocation& source_key) const override {
-    return TextEdit{target_key.value->offset, target_key.value->size,
+    return TextEdit{target_key.value_span->offset, target_key.value_span->size,
                     reindent_value(source, source_key, line_indentation(target.content, target_key.name_begin))};
   }
 
-  std::optional<TextEdit> add(const IndexedDocument& target, std::size_t document, std::string_view key,
+  std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document, std::string_view key,
                               const IndexedDocument& source, const KeyLocation& source_key) const override {
     const auto point = find_insertion_point(target, document, key, source, source_key);
     if (!point) return std::nullopt;
     const std::string_view content = target.content;
-    if (point->previous_sibling == KeyLocation::kNone) return add_to_empty(target, *point, source, source_key);
-    const KeyLocation& neighbor = target.keys[point->previous_sibling];
+    if (point->previous_sibling_index == KeyLocation::kNoIndex) return add_to_empty(target, *point, source, source_key);
+    const KeyLocation& neighbor = target.keys[point->previous_sibling_index];
     const std::size_t before = content.find_last_not_of(kJsonWhitespace, neighbor.name_begin - 1) + 1;
     std::string whitespace(content.substr(before, neighbor.name_begin - before));
     if (whitespace.empty() && name_separator(target, neighbor).size() > 1) whitespace = " ";
-    const std::size_t pos = neighbor.value->offset + neighbor.value->size;
+    const std::size_t pos = neighbor.value_span->offset + neighbor.value_span->size;
     return TextEdit{pos, 0, "," + whitespace + format_member(*point, source, source_key, whitespace)};
   }
 
-  std::optional<TextEdit> remove(const IndexedDocument& target, const KeyLocation& target_key) const override {
+  std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const override {
     return remove_flow_entry(target, find_removal_root(target, target_key));
   }
 
@@ -135,8 +135,8 @@ class JsonKeyEditor final : public KeyEditor {
                                               const IndexedDocument& source, const KeyLocation& source_key) {
     const std::string_view content = target.content;
     TextSpan braces{content.find('{'), 0};
-    if (point.parent != KeyLocation::kNone) {
-      braces = *target.keys[point.parent].value;
+    if (point.parent_index != KeyLocation::kNoIndex) {
+      braces = *target.keys[point.parent_index].value_span;
     } else if (braces.offset != std::string_view::npos) {
       braces.size = content.rfind('}') + 1 - braces.offset;
     }

@@ -13,7 +13,7 @@ namespace {
 
 struct PropertyLine {
   std::size_t document = 0;
-  FlatKeys keys;                   // several for `hosts[]=a,b`
+  FlatKeyValues keys;                   // several for `hosts[]=a,b`
   std::size_t begin = 0, end = 0;  // without the line end
 };
 
@@ -21,10 +21,10 @@ class PropertyLines {
  public:
   explicit PropertyLines(std::string_view content) : content_(content) {
     std::vector<std::size_t> offsets;
-    const std::vector<FlatKeys> documents = parse_properties(content, &offsets);
+    const std::vector<FlatKeyValues> documents = parse_properties(content, &offsets);
     auto offset = offsets.begin();
     for (std::size_t i = 0; i < documents.size(); ++i) {
-      for (const FlatKey& key : documents[i]) {
+      for (const FlatKeyValue& key : documents[i]) {
         const std::size_t begin = *offset++;
         if (entries_.empty() || entries_.back().begin != begin)
           entries_.push_back({.document = i, .keys = {}, .begin = begin, .end = find_property_end(content, begin)});
@@ -51,7 +51,7 @@ class PropertyLines {
       if (lines.empty() || lines.back() != line) lines.push_back(line);
     };
     add(key);
-    for (const std::size_t at : find_list_indexes(key))
+    for (const std::size_t at : find_list_index_offsets(key))
       add(key.substr(0, at));
   }
 
@@ -61,15 +61,15 @@ class PropertyLines {
 };
 
 // Returns the lines to write into the target text for one key.
-std::string format_copied_lines(const PropertyLines& source, const KeyCopy& copy) {
+std::string format_copied_lines(const PropertyLines& source, const KeyCopySpec& copy) {
   std::string out;
-  for (const std::size_t at : source.find(copy.source_document, *copy.source_key)) {
+  for (const std::size_t at : source.find(copy.source_document_index, *copy.source_key)) {
     const PropertyLine& line = source.entries()[at];
     if (*copy.source_key == copy.target_key) {
       out.append(source.text(line)).append("\n");
       continue;
     }
-    for (const FlatKey& key : line.keys)
+    for (const FlatKeyValue& key : line.keys)
       out += format_property_line(copy.target_key + key.key.substr(copy.source_key->size()), key.value);
   }
   return out;
@@ -87,27 +87,27 @@ bool is_single_line_value(const PropertyLines& text, const std::vector<std::size
 }  // namespace
 
 std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_view source,
-                                          std::span<const KeyCopy> keys) {
+                                          std::span<const KeyCopySpec> keys) {
   const PropertyLines target_lines(target), source_lines(source);
   std::vector<TextEdit> edits;
   const auto remove = [&](const PropertyLine& line) {
     edits.push_back({line.begin, next_line_start(target, line.end) - line.begin, ""});
   };
   // The position after the line that precedes the key in `source_key`, or the end of the document.
-  const auto insertion_offset = [&](const KeyCopy& copy) {
-    const auto& lines = source_lines.find(copy.source_document, *copy.source_key);
+  const auto insertion_offset = [&](const KeyCopySpec& copy) {
+    const auto& lines = source_lines.find(copy.source_document_index, *copy.source_key);
     for (std::size_t at = lines.empty() ? 0 : lines.front(); at-- > 0;) {
-      if (source_lines.entries()[at].document != copy.source_document) break;
-      const auto& same = target_lines.find(copy.target_document, source_lines.entries()[at].keys.front().key);
+      if (source_lines.entries()[at].document != copy.source_document_index) break;
+      const auto& same = target_lines.find(copy.target_document_index, source_lines.entries()[at].keys.front().key);
       if (!same.empty()) return next_line_start(target, target_lines.entries()[same.back()].end);
     }
     const auto last = std::find_if(target_lines.entries().rbegin(), target_lines.entries().rend(),
-                                   [&](const PropertyLine& line) { return line.document == copy.target_document; });
+                                   [&](const PropertyLine& line) { return line.document == copy.target_document_index; });
     return last == target_lines.entries().rend() ? target.size() : next_line_start(target, last->end);
   };
 
-  for (const KeyCopy& copy : keys) {
-    const auto& lines = target_lines.find(copy.target_document, copy.target_key);
+  for (const KeyCopySpec& copy : keys) {
+    const auto& lines = target_lines.find(copy.target_document_index, copy.target_key);
     if (!copy.source_key) {
       for (const std::size_t at : lines)
         remove(target_lines.entries()[at]);
@@ -116,7 +116,7 @@ std::vector<TextEdit> copy_property_lines(std::string_view target, std::string_v
       const bool needs_newline =
           at > 0 && !is_property_line_end(target[at - 1]) && (edits.empty() || edits.back().offset != at);
       edits.push_back({at, 0, (needs_newline ? "\n" : "") + format_copied_lines(source_lines, copy)});
-    } else if (const auto& source_indexes = source_lines.find(copy.source_document, *copy.source_key);
+    } else if (const auto& source_indexes = source_lines.find(copy.source_document_index, *copy.source_key);
                is_single_line_value(target_lines, lines, copy.target_key) && is_single_line_value(source_lines, source_indexes, *copy.source_key)) {
       const PropertyLine& line = target_lines.entries()[lines.front()];
       const std::size_t value = find_property_value_start(target_lines.text(line));

@@ -16,8 +16,8 @@ class TomlKeyLocator {
 
   void add_table(const toml::table& table, std::size_t owner, const std::string& path, bool in_brackets) {
     for (const auto& [key, value] : members_in_source_order(table)) {
-      keys.push_back({.key = join_key(path, std::string(key->str())),
-                      .parent = owner,
+      keys.push_back({.key = join_key_path(path, std::string(key->str())),
+                      .parent_index = owner,
                       .in_flow_collection = in_brackets,
                       .name_begin = offsets_.to_offset(key->source().begin),
                       .name_end = offsets_.to_offset(key->source().end)});
@@ -35,7 +35,7 @@ class TomlKeyLocator {
         (array != nullptr && !array->empty() && array->get(0)->is_table() && !array->get(0)->as_table()->is_inline());
     if (!has_headers) {
       const std::size_t begin = offsets_.to_offset(node.source().begin);
-      keys[owner].value = TextSpan{begin, offsets_.to_offset(node.source().end) - begin};
+      keys[owner].value_span = TextSpan{begin, offsets_.to_offset(node.source().end) - begin};
     }
     if (table != nullptr) {
       keys[owner].kind = KeyLocation::Kind::map;
@@ -45,7 +45,7 @@ class TomlKeyLocator {
       for (std::size_t i = 0; i < array->size(); ++i) {
         const std::size_t begin = offsets_.to_offset((*array)[i].source().begin);
         keys.push_back({.key = path + "[" + std::to_string(i) + "]",
-                        .parent = owner,
+                        .parent_index = owner,
                         .is_list_item = true,
                         .in_flow_collection = in_brackets || !has_headers,
                         .name_begin = begin,
@@ -65,7 +65,7 @@ std::string toml_name(const IndexedDocument& text, const KeyLocation& key) {
 // The path of the maps that contain a key: "server.tls".
 std::string toml_path(const IndexedDocument& text, const KeyLocation& key) {
   std::string path;
-  for (std::size_t at = key.parent; at != KeyLocation::kNone; at = text.keys[at].parent)
+  for (std::size_t at = key.parent_index; at != KeyLocation::kNoIndex; at = text.keys[at].parent_index)
     path.insert(0, toml_name(text, text.keys[at]) + (path.empty() ? "" : "."));
   return path;
 }
@@ -76,44 +76,44 @@ class TomlKeyEditor final : public KeyEditor {
     const toml::parse_result parsed = toml::parse(content);
     if (!parsed) return {};
     TomlKeyLocator locator(content);
-    locator.add_table(parsed.table(), KeyLocation::kNone, "", false);
+    locator.add_table(parsed.table(), KeyLocation::kNoIndex, "", false);
     return std::move(locator.keys);
   }
 
-  std::optional<TextEdit> replace(const IndexedDocument&, const KeyLocation& target_key, const IndexedDocument& source,
+  std::optional<TextEdit> replace_value(const IndexedDocument&, const KeyLocation& target_key, const IndexedDocument& source,
                                   const KeyLocation& source_key) const override {
-    if (!target_key.value || !source_key.value) return std::nullopt;
-    return TextEdit{target_key.value->offset, target_key.value->size, std::string(source.slice(*source_key.value))};
+    if (!target_key.value_span || !source_key.value_span) return std::nullopt;
+    return TextEdit{target_key.value_span->offset, target_key.value_span->size, std::string(source.slice(*source_key.value_span))};
   }
 
-  std::optional<TextEdit> add(const IndexedDocument& target, std::size_t document, std::string_view key,
+  std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document, std::string_view key,
                               const IndexedDocument& source, const KeyLocation& source_key) const override {
     const auto point = find_insertion_point(target, document, key, source, source_key);
-    if (!point || !source_key.value) return std::nullopt;
+    if (!point || !source_key.value_span) return std::nullopt;
     const std::string_view content = target.content;
-    const std::string in_brackets = " = " + std::string(source.slice(*source_key.value)), value = in_brackets + "\n";
+    const std::string in_brackets = " = " + std::string(source.slice(*source_key.value_span)), value = in_brackets + "\n";
     std::string name;
     for (const KeyLocation* map : point->missing_parents)
       name += toml_name(source, *map) + ".";
     name += toml_name(source, source_key);
 
     // Inserts the key next to another key with a value, because a line before a header would belong to another table.
-    const bool is_new_table = point->parent == KeyLocation::kNone && !point->missing_parents.empty();
-    std::size_t neighbor = KeyLocation::kNone;
-    for (const std::size_t index : point->siblings) {
-      if (!is_new_table && target.keys[index].value && (neighbor == KeyLocation::kNone || index <= point->previous_sibling))
+    const bool is_new_table = point->parent_index == KeyLocation::kNoIndex && !point->missing_parents.empty();
+    std::size_t neighbor = KeyLocation::kNoIndex;
+    for (const std::size_t index : point->sibling_indexes) {
+      if (!is_new_table && target.keys[index].value_span && (neighbor == KeyLocation::kNoIndex || index <= point->previous_sibling_index))
         neighbor = index;
     }
-    if (neighbor != KeyLocation::kNone) {
+    if (neighbor != KeyLocation::kNoIndex) {
       const KeyLocation& sibling = target.keys[neighbor];
-      if (sibling.in_flow_collection) return TextEdit{sibling.value->offset + sibling.value->size, 0, ", " + name + in_brackets};
+      if (sibling.in_flow_collection) return TextEdit{sibling.value_span->offset + sibling.value_span->size, 0, ", " + name + in_brackets};
       const std::size_t begin = line_start(content, sibling.name_begin);
-      return add_line(content, next_line_start(content, sibling.value->offset + sibling.value->size),
+      return add_line(content, next_line_start(content, sibling.value_span->offset + sibling.value_span->size),
                       std::string(content.substr(begin, sibling.name_begin - begin)) + name + value);
     }
-    if (point->parent == KeyLocation::kNone && !is_new_table) return TextEdit{0, 0, name + value};
-    if (point->parent != KeyLocation::kNone) {
-      const KeyLocation& table = target.keys[point->parent];
+    if (point->parent_index == KeyLocation::kNoIndex && !is_new_table) return TextEdit{0, 0, name + value};
+    if (point->parent_index != KeyLocation::kNoIndex) {
+      const KeyLocation& table = target.keys[point->parent_index];
       const std::size_t end = next_line_start(content, table.name_begin);
       if (trim(content.substr(table.name_end, end - table.name_end)).starts_with(']'))
         return add_line(content, end, name + value);
@@ -122,15 +122,15 @@ class TomlKeyEditor final : public KeyEditor {
                     (content.empty() ? "[" : "\n[") + toml_path(source, source_key) + "]\n" + toml_name(source, source_key) + value);
   }
 
-  std::optional<TextEdit> remove(const IndexedDocument& target, const KeyLocation& target_key) const override {
+  std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const override {
     const KeyLocation* root = &target_key;
-    while (root->in_flow_collection && !target.keys[root->parent].is_list_item &&
-           std::ranges::count(target.keys, root->parent, &KeyLocation::parent) == 1)
-      root = &target.keys[root->parent];
-    if (!root->value) return std::nullopt;
+    while (root->in_flow_collection && !target.keys[root->parent_index].is_list_item &&
+           std::ranges::count(target.keys, root->parent_index, &KeyLocation::parent_index) == 1)
+      root = &target.keys[root->parent_index];
+    if (!root->value_span) return std::nullopt;
     if (root->in_flow_collection) return remove_flow_entry(target, *root);
     const std::size_t begin = line_start(target.content, root->name_begin);
-    return TextEdit{begin, next_line_start(target.content, root->value->offset + root->value->size) - begin, ""};
+    return TextEdit{begin, next_line_start(target.content, root->value_span->offset + root->value_span->size) - begin, ""};
   }
 
  private:

@@ -72,10 +72,10 @@ class YamlKeyLocator : public YamlVisitor {
     } else if (open_.empty()) {
       if (node.kind == YamlNode::Kind::null) return;  // flatten() omits such a document
       ++documents_;
-      if (is_collection) open(node, KeyLocation::kNone, node.kind == YamlNode::Kind::map ? "" : "document");
+      if (is_collection) open(node, KeyLocation::kNoIndex, node.kind == YamlNode::Kind::map ? "" : "document");
     } else if (node.is_key) {
       if (is_collection) inside_key_ = 1;
-      add(node, join_key(open_.back().path, key_name(node)), false);
+      add(node, join_key_path(open_.back().path, key_name(node)), false);
       open_.back().member = keys.size() - 1;
     } else {
       OpenCollection& parent = open_.back();
@@ -84,9 +84,9 @@ class YamlKeyLocator : public YamlVisitor {
         parent.member = keys.size() - 1;
       }
       KeyLocation& key = keys[parent.member];
-      key.value = value_span(node, key);
-      if (key.value && key.value->offset > node.offset) {
-        const std::string_view properties = content_.substr(node.offset, key.value->offset - node.offset);
+      key.value_span = value_span(node, key);
+      if (key.value_span && key.value_span->offset > node.offset) {
+        const std::string_view properties = content_.substr(node.offset, key.value_span->offset - node.offset);
         const std::string_view last = properties.substr(trim(properties).find_last_of(" \t") + 1);
         if (last.starts_with('!')) key.tag = last;
       }
@@ -109,7 +109,7 @@ class YamlKeyLocator : public YamlVisitor {
     bool is_map, in_brackets;
     std::size_t owner;
     std::string path;
-    std::size_t member = KeyLocation::kNone, items = 0;
+    std::size_t member = KeyLocation::kNoIndex, items = 0;
   };
 
   void open(const YamlNode& node, std::size_t owner, std::string path) {
@@ -120,9 +120,9 @@ class YamlKeyLocator : public YamlVisitor {
   }
 
   void add(const YamlNode& node, std::string key, bool is_item) {
-    keys.push_back({.document = documents_ - 1,
+    keys.push_back({.document_index = documents_ - 1,
                     .key = std::move(key),
-                    .parent = open_.back().owner,
+                    .parent_index = open_.back().owner,
                     .is_list_item = is_item,
                     .in_flow_collection = open_.back().in_brackets,
                     .name_begin = node.offset,
@@ -134,8 +134,8 @@ class YamlKeyLocator : public YamlVisitor {
     if (node.kind == YamlNode::Kind::null) return "[null]";
     if (node.kind == YamlNode::Kind::quoted || !node.tag.empty()) return std::string(node.text);
     if (node.kind != YamlNode::Kind::plain) return "[]";
-    const TreePtr plain = resolve_plain_scalar(node.text);
-    return plain->kind == TreeKind::text ? std::string(node.text) : "[" + plain->text + "]";
+    const TreeNodePtr plain = resolve_plain_scalar(node.text);
+    return plain->kind == TreeNodeKind::string ? std::string(node.text) : "[" + plain->text + "]";
   }
 
   std::optional<TextSpan> value_span(const YamlNode& node, const KeyLocation& key) const {
@@ -209,8 +209,8 @@ std::string_view strip_line_ending(std::string_view text) {
 // The text after the colon, adapted for a key at this column.
 std::optional<std::string> value_lines(const IndexedDocument& text, const KeyLocation& key, std::size_t column) {
   if (key.in_flow_collection) {
-    if (!key.value) return std::nullopt;
-    return " " + key.tag + std::string(text.slice(*key.value));
+    if (!key.value_span) return std::nullopt;
+    return " " + key.tag + std::string(text.slice(*key.value_span));
   }
   const std::string_view lines =
       std::string_view(text.content).substr(key.name_end, find_block_end(text.content, key) - key.name_end);
@@ -224,7 +224,7 @@ std::string name_with_colon(const IndexedDocument& text, const KeyLocation& key)
 
 // The value in a notation that is also valid in brackets. requires: key.value
 std::string format_flow_value(const IndexedDocument& text, const KeyLocation& key) {
-  std::string value(text.slice(*key.value));
+  std::string value(text.slice(*key.value_span));
   const bool is_quoted = value.starts_with('"') || value.starts_with('\'');
   if (key.kind != KeyLocation::Kind::scalar || is_quoted || value.find_first_of(",[]{}") == std::string::npos) return value;
   return boost::json::serialize(boost::json::string(value));
@@ -233,14 +233,14 @@ std::string format_flow_value(const IndexedDocument& text, const KeyLocation& ke
 // Adds `, name: value` after the neighbour, inside the missing maps.
 std::optional<TextEdit> add_flow_entry(const IndexedDocument& target, const InsertionPoint& point, const IndexedDocument& source,
                                         const KeyLocation& source_key) {
-  const KeyLocation& neighbor = target.keys[point.previous_sibling];
-  if (!neighbor.value || !source_key.value) return std::nullopt;
+  const KeyLocation& neighbor = target.keys[point.previous_sibling_index];
+  if (!neighbor.value_span || !source_key.value_span) return std::nullopt;
   std::string text = ", ";
   for (const KeyLocation* map : point.missing_parents)
     text += name_with_colon(source, *map) + " {";
   text += name_with_colon(source, source_key) + " " + source_key.tag + format_flow_value(source, source_key) +
           std::string(point.missing_parents.size(), '}');
-  return TextEdit{neighbor.value->offset + neighbor.value->size, 0, std::move(text)};
+  return TextEdit{neighbor.value_span->offset + neighbor.value_span->size, 0, std::move(text)};
 }
 
 class YamlKeyEditor final : public KeyEditor {
@@ -251,13 +251,13 @@ class YamlKeyEditor final : public KeyEditor {
     return std::move(locator.keys);
   }
 
-  std::optional<TextEdit> replace(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
+  std::optional<TextEdit> replace_value(const IndexedDocument& target, const KeyLocation& target_key, const IndexedDocument& source,
                                   const KeyLocation& source_key) const override {
-    if (target_key.value && source_key.value) {
+    if (target_key.value_span && source_key.value_span) {
       std::string value =
-          source_key.tag + (target_key.in_flow_collection ? format_flow_value(source, source_key) : std::string(source.slice(*source_key.value)));
-      if (target_key.value->size == 0 && !value.empty()) value.insert(0, 1, ' ');
-      return TextEdit{target_key.value->offset - target_key.tag.size(), target_key.tag.size() + target_key.value->size, std::move(value)};
+          source_key.tag + (target_key.in_flow_collection ? format_flow_value(source, source_key) : std::string(source.slice(*source_key.value_span)));
+      if (target_key.value_span->size == 0 && !value.empty()) value.insert(0, 1, ' ');
+      return TextEdit{target_key.value_span->offset - target_key.tag.size(), target_key.tag.size() + target_key.value_span->size, std::move(value)};
     }
     if (target_key.in_flow_collection) return std::nullopt;
     auto lines = value_lines(source, source_key, key_column(target.content, target_key));
@@ -267,15 +267,15 @@ class YamlKeyEditor final : public KeyEditor {
     return TextEdit{target_key.name_end, strip_line_ending(current).size(), *std::move(lines)};
   }
 
-  std::optional<TextEdit> add(const IndexedDocument& target, std::size_t document, std::string_view key,
+  std::optional<TextEdit> add_key(const IndexedDocument& target, std::size_t document, std::string_view key,
                               const IndexedDocument& source, const KeyLocation& source_key) const override {
     const auto point = find_insertion_point(target, document, key, source, source_key);
     if (!point) return std::nullopt;
-    const bool is_empty = point->previous_sibling == KeyLocation::kNone;
+    const bool is_empty = point->previous_sibling_index == KeyLocation::kNoIndex;
     if (is_empty && !target.keys.empty()) return std::nullopt;
-    if (!is_empty && target.keys[point->previous_sibling].in_flow_collection) return add_flow_entry(target, *point, source, source_key);
-    std::size_t column = is_empty ? 0 : key_column(target.content, target.keys[point->siblings.front()]);
-    const std::size_t pos = is_empty ? target.content.size() : find_block_end(target.content, target.keys[point->previous_sibling]);
+    if (!is_empty && target.keys[point->previous_sibling_index].in_flow_collection) return add_flow_entry(target, *point, source, source_key);
+    std::size_t column = is_empty ? 0 : key_column(target.content, target.keys[point->sibling_indexes.front()]);
+    const std::size_t pos = is_empty ? target.content.size() : find_block_end(target.content, target.keys[point->previous_sibling_index]);
     std::string text = pos > 0 && target.content[pos - 1] != '\n' ? "\n" : "";
     for (const KeyLocation* map : point->missing_parents) {
       text.append(column, ' ').append(name_with_colon(source, *map)).append("\n");
@@ -287,7 +287,7 @@ class YamlKeyEditor final : public KeyEditor {
     return TextEdit{pos, 0, std::move(text)};
   }
 
-  std::optional<TextEdit> remove(const IndexedDocument& target, const KeyLocation& target_key) const override {
+  std::optional<TextEdit> remove_key(const IndexedDocument& target, const KeyLocation& target_key) const override {
     const KeyLocation& root = find_removal_root(target, target_key);
     if (root.in_flow_collection) return remove_flow_entry(target, root);
     const std::size_t begin = line_start(target.content, root.name_begin);

@@ -145,9 +145,9 @@ std::optional<TextSpan> find_value(Format format, std::string_view content, std:
   const std::vector<KeyLocation> keys = get_key_editor(format).locate_keys(content);
   const auto found = std::ranges::find(keys.rbegin(), keys.rend(), key, &KeyLocation::key);
   if (found == keys.rend() || found->kind != KeyLocation::Kind::scalar) return std::nullopt;
-  if (found->value) {
-    const bool is_alias = content.substr(found->value->offset).starts_with('*');
-    return is_alias || found->value->size == 0 ? std::nullopt : found->value;
+  if (found->value_span) {
+    const bool is_alias = content.substr(found->value_span->offset).starts_with('*');
+    return is_alias || found->value_span->size == 0 ? std::nullopt : found->value_span;
   }
   // The outline has no span for a quoted string of several lines, since it cannot be moved. But it can be replaced.
   const std::size_t at = skip_anchor_and_tag(content, content.find_first_not_of(" \t\r\n", found->name_end));
@@ -178,18 +178,18 @@ std::string_view normalize_boolean(std::string_view value) {
   return value;
 }
 
-Result<std::vector<FlatKeys>> parse_document_keys(Format format, std::string_view content) {
-  TRYV(check_format(format, content));
-  TRY(FlatDocuments documents, flatten(format, content));
-  std::vector<FlatKeys> out;
+Result<std::vector<FlatKeyValues>> parse_document_keys(Format format, std::string_view content) {
+  TRYV(validate_syntax(format, content));
+  TRY(FlatDocuments documents, flatten_config(format, content));
+  std::vector<FlatKeyValues> out;
   for (FlatDocument& document : documents)
     out.push_back(std::move(document.keys));
   return out;
 }
 
-std::string lookup_value(const std::vector<FlatKeys>& documents, std::string_view key) {
-  for (const FlatKeys& document : documents) {
-    const auto found = std::ranges::find(document, key, &FlatKey::key);
+std::string lookup_value(const std::vector<FlatKeyValues>& documents, std::string_view key) {
+  for (const FlatKeyValues& document : documents) {
+    const auto found = std::ranges::find(document, key, &FlatKeyValue::key);
     if (found != document.end()) return found->value;
   }
   return "";
@@ -211,7 +211,7 @@ std::string append_property(std::string_view content, std::string_view key, std:
 
 }  // namespace
 
-std::vector<std::string> candidate_literals(Format format, std::string_view old_literal, std::string_view value) {
+std::vector<std::string> make_literal_candidates(Format format, std::string_view old_literal, std::string_view value) {
   if (format == Format::env && old_literal.starts_with('"')) return {quote_env_value(value)};
   if (is_untyped_format(format)) return {format_string_literal(format, value)};
   const std::string quoted = boost::json::serialize(boost::json::string(value));
@@ -225,21 +225,21 @@ std::vector<std::string> candidate_literals(Format format, std::string_view old_
   return {std::string(old_literal == "true" || old_literal == "false" ? normalize_boolean(value) : value), quoted};
 }
 
-Result<std::string> set_value(Format format, std::string_view content, std::string_view key, std::string_view value,
+Result<std::string> set_config_value(Format format, std::string_view content, std::string_view key, std::string_view value,
                               bool add_if_missing) {
   if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string changed, set_value(format, content.substr(kByteOrderMark.size()), key, value, add_if_missing));
+    TRY(const std::string changed, set_config_value(format, content.substr(kByteOrderMark.size()), key, value, add_if_missing));
     return std::string(kByteOrderMark) + changed;
   }
   if (!can_flatten(format)) return fail(errors::FormatHasNoKeysToSet{.format = to_string(format)});
-  TRY(std::vector<FlatKeys> expected, parse_document_keys(format, content));
-  std::vector<FlatKey*> matches;
-  for (FlatKeys& document : expected) {
-    for (FlatKey& entry : document)
+  TRY(std::vector<FlatKeyValues> expected, parse_document_keys(format, content));
+  std::vector<FlatKeyValue*> matches;
+  for (FlatKeyValues& document : expected) {
+    for (FlatKeyValue& entry : document)
       if (entry.key == key) matches.push_back(&entry);
   }
   if (format == Format::env && (matches.empty() ? add_if_missing : matches.front()->value != value))
-    return set_key(format, content, 0, std::string(key), value);
+    return set_document_value(format, content, 0, std::string(key), value);
   if (matches.empty()) {
     if (add_if_missing && format == Format::properties) return append_property(content, key, value);
     return fail(errors::KeyNotInDocument{.key = key});
@@ -252,7 +252,7 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
   const auto at = find_value(format, content, key);
   if (!at) return not_changeable_error();
   const std::string_view old_literal = content.substr(at->offset, at->size);
-  for (const std::string& literal : candidate_literals(format, old_literal, value)) {
+  for (const std::string& literal : make_literal_candidates(format, old_literal, value)) {
     std::string changed(content);
     changed.replace(at->offset, at->size, literal);
     const auto actual = parse_document_keys(format, changed);
@@ -264,9 +264,9 @@ Result<std::string> set_value(Format format, std::string_view content, std::stri
   return not_changeable_error();
 }
 
-Result<std::string> transform_strings(Format format, std::string_view content, const StringTransform& transform) {
+Result<std::string> transform_string_values(Format format, std::string_view content, const StringTransform& transform) {
   if (content.starts_with(kByteOrderMark)) {
-    TRY(const std::string rest, transform_strings(format, content.substr(kByteOrderMark.size()), transform));
+    TRY(const std::string rest, transform_string_values(format, content.substr(kByteOrderMark.size()), transform));
     return std::string(kByteOrderMark) + rest;
   }
   std::map<std::size_t, std::pair<std::size_t, std::string>> changes;  // aliases repeat positions

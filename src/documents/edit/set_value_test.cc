@@ -8,7 +8,7 @@ namespace cc {
 namespace {
 
 std::string set(Format format, std::string_view content, std::string_view key, std::string_view value) {
-  const auto changed = set_value(format, content, key, value);
+  const auto changed = set_config_value(format, content, key, value);
   return changed ? *changed : "error: " + changed.error().message;
 }
 
@@ -61,11 +61,11 @@ TEST(SetValue, SupportsLinesOfProperties) {
   constexpr auto kContent = "# a=0\na = 1\r\nb\\ c: x\\\n  y\nd\na=2";
   EXPECT_EQ(set(Format::properties, kContent, "a", " 3"), "# a=0\na = 1\r\nb\\ c: x\\\n  y\nd\na=\\ 3");
   EXPECT_EQ(set(Format::properties, kContent, "b c", "z"), "# a=0\na = 1\r\nb\\ c: z\nd\na=2");
-  EXPECT_EQ(set_value(Format::properties, kContent, "e", "x=y", true), std::string(kContent) + "\ne=x\\=y\n");
-  EXPECT_EQ(set_value(Format::properties, "", "e", "1", true), "e=1\n");
-  EXPECT_EQ(set_value(Format::properties, "a=b,\\\n", "e", "1", true), "a=b,\\\n\ne=1\n");
-  EXPECT_EQ(set_value(Format::properties, "a=b\\", "e", "1", true), "a=b\\\n\ne=1\n");
-  EXPECT_EQ(set_value(Format::properties, "a=b\\\\\r\n", "e", "1", true), "a=b\\\\\r\ne=1\n");
+  EXPECT_EQ(set_config_value(Format::properties, kContent, "e", "x=y", true), std::string(kContent) + "\ne=x\\=y\n");
+  EXPECT_EQ(set_config_value(Format::properties, "", "e", "1", true), "e=1\n");
+  EXPECT_EQ(set_config_value(Format::properties, "a=b,\\\n", "e", "1", true), "a=b,\\\n\ne=1\n");
+  EXPECT_EQ(set_config_value(Format::properties, "a=b\\", "e", "1", true), "a=b\\\n\ne=1\n");
+  EXPECT_EQ(set_config_value(Format::properties, "a=b\\\\\r\n", "e", "1", true), "a=b\\\\\r\ne=1\n");
   EXPECT_THAT(set(Format::properties, "a=1", "e", "1"), HasReason("key_not_in_document", {{"key", "e"}}));
 }
 

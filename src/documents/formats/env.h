@@ -20,11 +20,11 @@ namespace cc {
 struct EnvVariable {
   std::string_view name;  // a part of the content
   std::string value{};
-  std::size_t begin = 0;                       // of `export`, or else of the name
+  std::size_t begin_offset = 0;                       // of `export`, or else of the name
   std::size_t value_begin = 0, value_end = 0;  // with its quotes
 };
 
-// In their order; a name can be repeated. requires: `content` passes check_format(), and has no byte order mark
+// In their order; a name can be repeated. requires: `content` passes validate_syntax(), and has no byte order mark
 std::vector<EnvVariable> parse_env_variables(std::string_view content);
 
 // The default format of a new config: format_from_extension(), but text for a file of env that has another syntax, such as a

@@ -18,20 +18,20 @@ namespace {
 // Ordinary documents grow by a factor of 5 to 10.
 constexpr std::uint64_t kMaxFlatGrowth = 16, kMinTextBytes = 1u << 20;
 
-SyntaxResult check_syntax(Format format, std::string_view content, FlatSize& flat_size) {
+SyntaxCheckResult find_syntax_error(Format format, std::string_view content, FlattenedSize& flat_size) {
   switch (format) {
     case Format::properties:
-      return check_properties(content, flat_size);
+      return check_properties_syntax(content, flat_size);
     case Format::yaml:
-      return check_yaml(content, flat_size);
+      return check_yaml_syntax(content, flat_size);
     case Format::json:
-      return check_json(content, flat_size);
+      return check_json_syntax(content, flat_size);
     case Format::toml:
-      return check_toml(content, flat_size);
+      return check_toml_syntax(content, flat_size);
     case Format::env:
-      return check_env(content, flat_size);
+      return check_env_syntax(content, flat_size);
     case Format::xml:
-      return check_xml(content);
+      return check_xml_syntax(content);
     case Format::text:
       break;
   }
@@ -45,62 +45,62 @@ bool is_blank_text(std::string_view content) noexcept {
   return trim(content).empty();
 }
 
-std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::uint64_t limit) {
-  FlatSize flat_size;
+std::uint64_t estimate_parse_cost(Format format, std::string_view content, std::uint64_t max_cost) {
+  FlattenedSize flat_size;
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
-  const bool is_measured = format != Format::xml && content.size() <= limit &&
-                           find_invalid_utf8(content) == std::string_view::npos && !check_syntax(format, content, flat_size);
+  const bool is_measured = format != Format::xml && content.size() <= max_cost &&
+                           find_invalid_utf8(content) == std::string_view::npos && !find_syntax_error(format, content, flat_size);
   return std::max<std::uint64_t>(content.size(), is_measured ? flat_size.bytes / kMaxFlatGrowth : 0);
 }
 
 bool is_cheap_to_parse(std::string_view content) noexcept {
   constexpr std::size_t kMaxCheapBytes = 2048;
-  return content.size() <= kMaxCheapBytes && !might_have_aliases(content);
+  return content.size() <= kMaxCheapBytes && !might_have_yaml_aliases(content);
 }
 
 bool is_json_with_comments(std::string_view content) {
   if (content.starts_with(kByteOrderMark)) content.remove_prefix(kByteOrderMark.size());
   // A trailing comma without a comment is probably a mistake, so the content is not treated as JSON with comments.
-  FlatSize unused;
+  FlattenedSize unused;
   return (content.contains("//") || content.contains("/*")) && find_invalid_utf8(content) == std::string_view::npos &&
-         !check_json(content, unused, true) && check_json(content, unused);
+         !check_json_syntax(content, unused, true) && check_json_syntax(content, unused);
 }
 
 namespace {
 
 // The checker is a parameter, so that config-center-agent links only that of YAML.
 Result<> check_content(std::string_view content,
-                       const std::function<SyntaxResult(std::string_view, FlatSize&)>& check_body) {
+                       const std::function<SyntaxCheckResult(std::string_view, FlattenedSize&)>& check_body) {
   const std::size_t bom_size = content.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0;
   const std::string_view body = content.substr(bom_size);
-  SyntaxResult error;
+  SyntaxCheckResult error;
   if (const std::size_t pos = find_invalid_utf8(body); pos != std::string_view::npos) {
     const std::string byte = fmt::format("{:02X}", static_cast<unsigned char>(body[pos]));
     error = SyntaxError{pos, errors::SyntaxNotUtf8{.byte = byte, .offset = bom_size + pos}};
   } else {
-    FlatSize flat_size;
+    FlattenedSize flat_size;
     error = check_body(body, flat_size);
     const std::uint64_t limit = kMaxFlatGrowth * std::max<std::uint64_t>(body.size(), kMinTextBytes);
     if (!error && flat_size.bytes > limit)
       error = SyntaxError{0, errors::FlatSizeTooLarge{.size = format_size(flat_size.bytes), .limit = format_size(limit)}};
   }
   if (!error) return {};
-  const Position position = offset_to_position(body, error->offset);
-  const std::string reason = format_message(error->problem, ErrorLanguage::english);
-  return fail(errors::SyntaxError{.line = position.line, .column = position.column, .problem = error->problem},
+  const TextPosition position = offset_to_position(body, error->offset);
+  const std::string reason = format_message(error->message, ErrorLanguage::english);
+  return fail(errors::SyntaxError{.line = position.line, .column = position.column, .problem = error->message},
               boost::json::serialize(
                   boost::json::object{{"line", position.line}, {"column", position.column}, {"reason", reason}}));
 }
 
 }  // namespace
 
-Result<> check_format(Format format, std::string_view content) {
+Result<> validate_syntax(Format format, std::string_view content) {
   return check_content(content,
-                       [&](std::string_view body, FlatSize& flat_size) { return check_syntax(format, body, flat_size); });
+                       [&](std::string_view body, FlattenedSize& flat_size) { return find_syntax_error(format, body, flat_size); });
 }
 
 Result<> visit_yaml(std::string_view content, YamlVisitor& visitor) {
-  return check_content(content, [&](std::string_view body, FlatSize& flat_size) { return check_yaml(body, flat_size, &visitor); });
+  return check_content(content, [&](std::string_view body, FlattenedSize& flat_size) { return check_yaml_syntax(body, flat_size, &visitor); });
 }
 
 }  // namespace cc

@@ -8,9 +8,9 @@
 
 namespace cc {
 
-Position offset_to_position(std::string_view content, std::size_t offset) {
+TextPosition offset_to_position(std::string_view content, std::size_t offset) {
   offset = std::min(offset, content.size());
-  Position position;
+  TextPosition position;
   for (std::size_t i = 0; i < offset; ++i) {
     const char c = content[i];
     if (c == '\n' || (c == '\r' && (i + 1 == content.size() || content[i + 1] != '\n'))) {
@@ -34,7 +34,7 @@ LocalizedMessage duplicate_key_error(std::string_view content, std::string_view 
   return errors::SyntaxDuplicateKey{.key = key, .first_line = offset_to_position(content, first_offset).line};
 }
 
-LocalizedMessage too_deep_error() {
+LocalizedMessage nesting_too_deep_error() {
   return errors::SyntaxTooDeep{.limit = kMaxNestingDepth};
 }
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/error.h"
-#include "documents/formats/flat_size.h"
+#include "documents/formats/flattened_size.h"
 
 namespace cc {
 
@@ -18,23 +18,23 @@ inline constexpr std::size_t kMaxNestingDepth = 100;  // levels of nesting
 
 struct SyntaxError {
   std::size_t offset = 0;  // in bytes; content.size() means "at the end"
-  LocalizedMessage problem;
+  LocalizedMessage message;
 };
-using SyntaxResult = std::optional<SyntaxError>;
+using SyntaxCheckResult = std::optional<SyntaxError>;
 
 // They set `flat_size` for a valid content. It may lack the texts of values that are written only once.
-SyntaxResult check_properties(std::string_view content, FlatSize& flat_size);
-SyntaxResult check_yaml(std::string_view content, FlatSize& flat_size, YamlVisitor* visitor = nullptr);
-SyntaxResult check_json(std::string_view content, FlatSize& flat_size, bool allow_comments = false);  // and trailing commas
-SyntaxResult check_toml(std::string_view content, FlatSize& flat_size);
-SyntaxResult check_env(std::string_view content, FlatSize& flat_size);
-SyntaxResult check_xml(std::string_view content);
+SyntaxCheckResult check_properties_syntax(std::string_view content, FlattenedSize& flat_size);
+SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor = nullptr);
+SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size, bool allow_comments = false);  // and trailing commas
+SyntaxCheckResult check_toml_syntax(std::string_view content, FlattenedSize& flat_size);
+SyntaxCheckResult check_env_syntax(std::string_view content, FlattenedSize& flat_size);
+SyntaxCheckResult check_xml_syntax(std::string_view content);
 
 // Counted from 1, columns in code points. A line ends with \n, \r\n or \r.
-struct Position {
+struct TextPosition {
   std::size_t line = 1, column = 1;
 };
-Position offset_to_position(std::string_view content, std::size_t offset);
+TextPosition offset_to_position(std::string_view content, std::size_t offset);
 
 // All bytes of the character that begins at `offset`; empty at the end.
 std::string_view character_at(std::string_view content, std::size_t offset);
@@ -43,7 +43,7 @@ std::string_view character_at(std::string_view content, std::size_t offset);
 LocalizedMessage duplicate_key_error(std::string_view content, std::string_view key, std::size_t first_offset);
 
 // "deeper than 100 levels of nesting"
-LocalizedMessage too_deep_error();
+LocalizedMessage nesting_too_deep_error();
 
 // Offset of the first control character except tab, \n and \r; npos if there is none.
 std::size_t find_control_character(std::string_view content);

@@ -18,11 +18,11 @@ class EnvParser {
  public:
   explicit EnvParser(std::string_view content) : content_(content) {}
 
-  SyntaxResult parse(const std::function<void(EnvVariable)>& on_variable) {
+  SyntaxCheckResult parse(const std::function<void(EnvVariable)>& on_variable) {
     for (skip(" \t\r\n"); pos_ < content_.size(); skip(" \t\r\n")) {
       if (!is_at('#')) {
-        EnvVariable variable{.name = {}, .begin = pos_};
-        if (SyntaxResult error = parse_variable(variable)) return error;
+        EnvVariable variable{.name = {}, .begin_offset = pos_};
+        if (SyntaxCheckResult error = parse_variable(variable)) return error;
         on_variable(std::move(variable));
       }
       pos_ = end_of_line();
@@ -39,7 +39,7 @@ class EnvParser {
     return content_.substr(begin, pos_ - begin);
   }
 
-  SyntaxResult parse_variable(EnvVariable& variable) {
+  SyntaxCheckResult parse_variable(EnvVariable& variable) {
     variable.name = skip(kEnvNameCharacters);
     if (!skip(kEnvWhitespace).empty() && variable.name == "export" && !is_at('=')) {
       variable.name = skip(kEnvNameCharacters);
@@ -58,7 +58,7 @@ class EnvParser {
     return std::nullopt;
   }
 
-  SyntaxResult parse_quoted(EnvVariable& variable) {
+  SyntaxCheckResult parse_quoted(EnvVariable& variable) {
     const char quote = content_[pos_++];
     for (; !is_at(quote); ++pos_) {
       if (pos_ == content_.size()) return SyntaxError{variable.value_begin, errors::EnvQuoteNotClosed{}};
@@ -84,7 +84,7 @@ class EnvParser {
 
 }  // namespace
 
-SyntaxResult check_env(std::string_view content, FlatSize& flat_size) {
+SyntaxCheckResult check_env_syntax(std::string_view content, FlattenedSize& flat_size) {
   return EnvParser(content).parse([&](const EnvVariable& variable) { flat_size.add(variable.name.size(), {}); });
 }
 
@@ -96,7 +96,7 @@ std::vector<EnvVariable> parse_env_variables(std::string_view content) {
 
 Format detect_format(std::string_view name, std::string_view content) {
   const Format format = format_from_extension(name);
-  return format == Format::env && !check_format(format, content) ? Format::text : format;
+  return format == Format::env && !validate_syntax(format, content) ? Format::text : format;
 }
 
 bool is_valid_env_name(std::string_view name) {

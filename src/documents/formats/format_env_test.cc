@@ -13,17 +13,17 @@
 namespace cc {
 namespace {
 
-FlatKeys variables_in_env(std::string_view content) {
-  EXPECT_TRUE(check_format(Format::env, content)) << content;
-  const FlatDocuments documents = flatten(Format::env, content).value();
-  return documents.empty() ? FlatKeys() : documents.front().keys;
+FlatKeyValues variables_in_env(std::string_view content) {
+  EXPECT_TRUE(validate_syntax(Format::env, content)) << content;
+  const FlatDocuments documents = flatten_config(Format::env, content).value();
+  return documents.empty() ? FlatKeyValues() : documents.front().keys;
 }
 
 TEST(EnvFormat, ReadsWhatComposeAndDotenvHaveInCommon) {
   EXPECT_EQ(
       variables_in_env("# note\n\nexport A=1\r\n  b_c = two words # why\nURL=http://h/#top\nEMPTY=\nNONE= # none\n"
                        "export=1\nS='a\\n\n${B}'\nD=\"a\\n\\\"\\$\\d\" # why\nLAST=x"),
-      (FlatKeys{{"A", "1"},
+      (FlatKeyValues{{"A", "1"},
                 {"b_c", "two words"},
                 {"URL", "http://h/#top"},
                 {"EMPTY", ""},
@@ -32,7 +32,7 @@ TEST(EnvFormat, ReadsWhatComposeAndDotenvHaveInCommon) {
                 {"S", "a\\n\n${B}"},
                 {"D", "a\n\"$\\d"},
                 {"LAST", "x"}}));
-  EXPECT_EQ(variables_in_env("A=1\nA=2\n"), (FlatKeys{{"A", "2"}}));
+  EXPECT_EQ(variables_in_env("A=1\nA=2\n"), (FlatKeyValues{{"A", "2"}}));
   EXPECT_THAT(variables_in_env("# only a comment"), testing::IsEmpty());
 }
 
@@ -45,7 +45,7 @@ TEST(EnvFormat, RefusesWhatReadersWouldGuess) {
                                               {"A=\"ends\\", 1, 3},
                                               {"A='a'b", 1, 6},
                                               {"A='a'#b", 1, 6}}) {
-    const Result<> checked = check_format(Format::env, content);
+    const Result<> checked = validate_syntax(Format::env, content);
     ASSERT_FALSE(checked) << content;
     EXPECT_THAT(checked.error(), HasReason("syntax_error", {{"line", line}, {"column", column}})) << content;
   }
@@ -54,19 +54,19 @@ TEST(EnvFormat, RefusesWhatReadersWouldGuess) {
 TEST(EnvFormat, WritesEachValueSoThatItIsReadBack) {
   for (const std::string value :
        {"", "plain", " blank ", "#", "a #b", "it's", "\"", "$HOME", "a\\", "a\r\nb", "`", "订单"}) {
-    EXPECT_EQ(variables_in_env("A=" + format_env_value(value)), (FlatKeys{{"A", value}}));
-    EXPECT_EQ(variables_in_env(set_value(Format::env, "A= # why\nB=2", "A", value).value()),
-              (FlatKeys{{"A", value}, {"B", "2"}}));
+    EXPECT_EQ(variables_in_env("A=" + format_env_value(value)), (FlatKeyValues{{"A", value}}));
+    EXPECT_EQ(variables_in_env(set_config_value(Format::env, "A= # why\nB=2", "A", value).value()),
+              (FlatKeyValues{{"A", value}, {"B", "2"}}));
   }
 }
 
 TEST(EnvFormat, ChangesOnlyTheLineOfAKey) {
   const std::string content = "# note\nexport A=1 # why\nB='two\nlines'\nC=3";
-  EXPECT_EQ(set_value(Format::env, content, "A", "a b"), "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
-  EXPECT_EQ(set_value(Format::env, content, "D", "4", true), content + "\nD=4\n");
+  EXPECT_EQ(set_config_value(Format::env, content, "A", "a b"), "# note\nexport A='a b' # why\nB='two\nlines'\nC=3");
+  EXPECT_EQ(set_config_value(Format::env, content, "D", "4", true), content + "\nD=4\n");
   EXPECT_EQ(remove_key(Format::env, content, "B"), "# note\nexport A=1 # why\nC=3");
-  EXPECT_FALSE(set_value(Format::env, content, "D", "4"));
-  EXPECT_FALSE(set_value(Format::env, content, "D=1\nE", "4", true));
+  EXPECT_FALSE(set_config_value(Format::env, content, "D", "4"));
+  EXPECT_FALSE(set_config_value(Format::env, content, "D=1\nE", "4", true));
 }
 
 }  // namespace

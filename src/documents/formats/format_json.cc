@@ -29,7 +29,7 @@ class JsonCheckHandler {
   };
   std::optional<Duplicate> duplicate;
 
-  FlatSize flat_size;  // of the document, when it is complete
+  FlattenedSize flat_size;  // of the document, when it is complete
 
   bool on_object_begin(json::error_code&) {
     open_objects_.emplace_back();
@@ -77,11 +77,11 @@ class JsonCheckHandler {
 
  private:
   struct Collection {
-    FlatSize flat_size;
-    std::size_t key_size = FlatSize::kIndexLength;  // of the next value
+    FlattenedSize flat_size;
+    std::size_t key_size = FlattenedSize::kTypicalListIndexLength;  // of the next value
   };
 
-  bool add_value(const FlatSize& value) {
+  bool add_value(const FlattenedSize& value) {
     if (collections_.empty()) {
       flat_size = value;
     } else {
@@ -90,7 +90,7 @@ class JsonCheckHandler {
     return true;
   }
   bool end_collection() {
-    const FlatSize closed = collections_.back().flat_size;
+    const FlattenedSize closed = collections_.back().flat_size;
     collections_.pop_back();
     return add_value(closed);
   }
@@ -118,7 +118,7 @@ std::size_t find_key_offset(std::string_view content, std::size_t number) {
 LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, const json::error_code& error) {
   const char found = pos < content.size() ? content[pos] : '\0';
   const std::size_t before = content.substr(0, pos).find_last_not_of(" \t\r\n");
-  if (error == json::error::too_deep) return too_deep_error();
+  if (error == json::error::too_deep) return nesting_too_deep_error();
   if (error == json::error::incomplete) return errors::JsonIncomplete{};
   if (error == json::error::extra_data) return errors::JsonTextAfterEnd{};
   if (error == json::error::syntax) {
@@ -134,7 +134,7 @@ LocalizedMessage describe_json_error(std::string_view content, std::size_t pos, 
 
 }  // namespace
 
-SyntaxResult check_json(std::string_view content, FlatSize& flat_size, bool allow_comments) {
+SyntaxCheckResult check_json_syntax(std::string_view content, FlattenedSize& flat_size, bool allow_comments) {
   if (content.find_first_not_of(" \t\r\n") == std::string_view::npos) {
     return SyntaxError{content.size(), errors::JsonEmpty{}};
   }

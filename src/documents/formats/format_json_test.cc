@@ -22,14 +22,14 @@ TEST(CheckJson, AcceptsNumbersOfAnySize) {
 
 TEST(CheckJson, RejectsADuplicateKeyInOneObject) {
   EXPECT_EQ(json("{\"a\": 1, \"b\": 2, \"a\": 3}"),
-            error_at(1, 18, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+            syntax_error_message(1, 18, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
   EXPECT_EQ(json("{\"x\": [\"a\", {\"a\": 1,\n\"a\" : 2}]}"),
-            error_at(2, 1, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+            syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
 }
 
 TEST(CheckJson, ComparesUnescapedKeys) {
   EXPECT_EQ(json("{\"a\\\"\": 1,\n \"\\u0061\\u0022\": 2}"),
-            error_at(2, 2, errors::SyntaxDuplicateKey{.key = "a\"", .first_line = 1}));
+            syntax_error_message(2, 2, errors::SyntaxDuplicateKey{.key = "a\"", .first_line = 1}));
 }
 
 TEST(CheckJson, AcceptsTheSameKeyInDifferentObjects) {
@@ -43,13 +43,13 @@ TEST(CheckJson, RejectsATrailingComma) {
 }
 
 TEST(CheckJson, RejectsComments) {
-  EXPECT_EQ(json("// why\n{}"), error_at(1, 1, errors::JsonComment{}));
-  EXPECT_EQ(json("{\n  /* why */ \"a\": 1}"), error_at(2, 3, errors::JsonComment{}));
-  EXPECT_EQ(json("# why\n{}"), error_at(1, 1, errors::JsonComment{}));
+  EXPECT_EQ(json("// why\n{}"), syntax_error_message(1, 1, errors::JsonComment{}));
+  EXPECT_EQ(json("{\n  /* why */ \"a\": 1}"), syntax_error_message(2, 3, errors::JsonComment{}));
+  EXPECT_EQ(json("# why\n{}"), syntax_error_message(1, 1, errors::JsonComment{}));
 }
 
 TEST(CheckJson, RejectsOtherDialects) {
-  EXPECT_EQ(json("{'a': 1}"), error_at(1, 2, errors::JsonSingleQuotes{}));
+  EXPECT_EQ(json("{'a': 1}"), syntax_error_message(1, 2, errors::JsonSingleQuotes{}));
   EXPECT_EQ(json("{a: 1}"), "line 1, column 2: syntax error at \"a\"");
   EXPECT_EQ(json("[01]"), "line 1, column 3: syntax error at \"1\"");
   EXPECT_EQ(json("[NaN]"), "line 1, column 2: syntax error at \"N\"");
@@ -57,12 +57,12 @@ TEST(CheckJson, RejectsOtherDialects) {
 }
 
 TEST(CheckJson, RejectsTextAfterTheDocument) {
-  EXPECT_EQ(json("{}\n {}"), error_at(2, 2, errors::JsonTextAfterEnd{}));
+  EXPECT_EQ(json("{}\n {}"), syntax_error_message(2, 2, errors::JsonTextAfterEnd{}));
 }
 
 TEST(CheckJson, RejectsATruncatedDocument) {
-  EXPECT_EQ(json("{\"a\": [1,\n 2"), error_at(2, 3, errors::JsonIncomplete{}));
-  EXPECT_EQ(json("\"a"), error_at(1, 3, errors::JsonIncomplete{}));
+  EXPECT_EQ(json("{\"a\": [1,\n 2"), syntax_error_message(2, 3, errors::JsonIncomplete{}));
+  EXPECT_EQ(json("\"a"), syntax_error_message(1, 3, errors::JsonIncomplete{}));
 }
 
 TEST(CheckJson, RejectsInvalidStrings) {
@@ -73,9 +73,9 @@ TEST(CheckJson, RejectsInvalidStrings) {
 
 TEST(CheckJson, AcceptsUpTo100Levels) {
   EXPECT_EQ(json(repeat("[", 100) + repeat("]", 100)), "accepted");
-  EXPECT_EQ(json(repeat("[", 101) + repeat("]", 101)), error_at(1, 101, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(json(repeat("[", 101) + repeat("]", 101)), syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(json(repeat("{\"a\":", 100) + "1" + repeat("}", 100)), "accepted");
-  EXPECT_EQ(json(repeat("{\"a\":", 101)), error_at(1, 501, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(json(repeat("{\"a\":", 101)), syntax_error_message(1, 501, errors::SyntaxTooDeep{.limit = 100}));
 }
 
 TEST(JsonWithComments, IsDistinguishedFromJsonAndInvalidText) {

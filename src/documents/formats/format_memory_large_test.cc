@@ -91,7 +91,7 @@ TEST(FormatMemory, IsLimitedForAnyMebibyteOfText) {
   for (const Case& test_case : cases()) {
     const std::size_t before = allocated;
     peak = before;
-    static_cast<void>(check_format(test_case.format, test_case.content));
+    static_cast<void>(validate_syntax(test_case.format, test_case.content));
     EXPECT_LE(peak - before, 80 * kMebibyte) << to_string(test_case.format) << ": " << test_case.name;
     EXPECT_LE(allocated - std::min<std::size_t>(allocated, before), kMebibyte) << "it is given back";
   }

@@ -48,14 +48,14 @@ class LogicalLine {
 };
 
 // `key[]=a,b` is a list, and each item repeats the key. An escape can stand for the bracket.
-void add_property(FlatSize& flat_size, std::string_view key, std::size_t commas) {
+void add_property(FlattenedSize& flat_size, std::string_view key, std::size_t commas) {
   const std::uint64_t items = key.ends_with(']') || key.contains('\\') ? commas + 1 : 1;
-  flat_size.add(key.size() + (items > 1 ? FlatSize::kIndexLength : 0), {.keys = items, .bytes = items * FlatSize::kBytesPerKey});
+  flat_size.add(key.size() + (items > 1 ? FlattenedSize::kTypicalListIndexLength : 0), {.key_count = items, .bytes = items * FlattenedSize::kKeyOverheadBytes});
 }
 
 }  // namespace
 
-SyntaxResult check_properties(std::string_view content, FlatSize& flat_size) {
+SyntaxCheckResult check_properties_syntax(std::string_view content, FlattenedSize& flat_size) {
   std::size_t pos = 0;
   while (pos < content.size()) {
     while (pos < content.size() && (is_blank(content[pos]) || is_line_terminator(content[pos])))

@@ -10,7 +10,7 @@ std::string properties(std::string_view content) {
   return format_check_result(Format::properties, content);
 }
 std::string malformed(std::size_t line, std::size_t column) {
-  return error_at(line, column, errors::PropertiesMalformedEscape{});
+  return syntax_error_message(line, column, errors::PropertiesMalformedEscape{});
 }
 
 TEST(CheckProperties, AcceptsWhatJavaAccepts) {

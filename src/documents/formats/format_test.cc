@@ -62,11 +62,11 @@ TEST(CheckFormat, DoesNotCountTheByteOrderMarkAsAColumn) {
 
 TEST(CheckFormat, RejectsInvalidUtf8InEveryFormatWithTheOffset) {
   for (const Format format : kAll) {
-    EXPECT_EQ(format_check_result(format, "a\n中\xC4\xE3"), error_at(2, 2, errors::SyntaxNotUtf8{.byte = "C4", .offset = 5}))
+    EXPECT_EQ(format_check_result(format, "a\n中\xC4\xE3"), syntax_error_message(2, 2, errors::SyntaxNotUtf8{.byte = "C4", .offset = 5}))
         << to_string(format);
   }
   EXPECT_EQ(format_check_result(Format::text, "\xEF\xBB\xBF\xFF"),
-            error_at(1, 1, errors::SyntaxNotUtf8{.byte = "FF", .offset = 3}));
+            syntax_error_message(1, 1, errors::SyntaxNotUtf8{.byte = "FF", .offset = 3}));
 }
 
 TEST(CheckFormat, AcceptsEmptyContentExceptInJsonAndXml) {
@@ -75,8 +75,8 @@ TEST(CheckFormat, AcceptsEmptyContentExceptInJsonAndXml) {
       EXPECT_EQ(format_check_result(format, empty), "accepted") << to_string(format);
     }
   }
-  EXPECT_EQ(format_check_result(Format::json, ""), error_at(1, 1, errors::JsonEmpty{}));
-  EXPECT_EQ(format_check_result(Format::json, " \n"), error_at(2, 1, errors::JsonEmpty{}));
+  EXPECT_EQ(format_check_result(Format::json, ""), syntax_error_message(1, 1, errors::JsonEmpty{}));
+  EXPECT_EQ(format_check_result(Format::json, " \n"), syntax_error_message(2, 1, errors::JsonEmpty{}));
   EXPECT_EQ(format_check_result(Format::xml, ""), "line 1, column 1: no root element");
   EXPECT_EQ(format_check_result(Format::xml, " \n"), "line 2, column 1: no root element");
 }
@@ -86,18 +86,18 @@ TEST(CheckFormat, AcceptsAnyUtf8AsText) {
 }
 
 TEST(CheckFormat, ReturnsLineColumnAndReason) {
-  const Result<> result = check_format(Format::json, "{\n \"a\": 1,\n  \"a\": 2}");
+  const Result<> result = validate_syntax(Format::json, "{\n \"a\": 1,\n  \"a\": 2}");
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::invalid_argument);
-  EXPECT_EQ(result.error().message, error_at(3, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 2}));
-  EXPECT_EQ(boost::json::parse(result.error().details),
+  EXPECT_EQ(result.error().message, syntax_error_message(3, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 2}));
+  EXPECT_EQ(boost::json::parse(result.error().details_json),
             (boost::json::value{{"line", 3},
                                 {"column", 3},
                                 {"reason", english_message(errors::SyntaxDuplicateKey{.key = "a", .first_line = 2})}}));
 }
 
 TEST(CheckFormat, TranslatesPositionAndProblem) {
-  const Result<> result = check_format(Format::yaml, "a: 1\na: 2\n");
+  const Result<> result = validate_syntax(Format::yaml, "a: 1\na: 2\n");
   ASSERT_FALSE(result);
   EXPECT_EQ(format_message(result.error(), ErrorLanguage::chinese), "第 2 行第 1 列：重复的键“a”（首次出现在第 1 行）");
 }
@@ -119,7 +119,7 @@ TEST(CheckFormat, HandlesAMebibyteOfHostileRepetition) {
   };
   for (const auto& [format, chunks] : hostile) {
     for (const std::string_view chunk : chunks) {
-      const Result<> result = check_format(format, repeat(chunk, 1024 * 1024 / chunk.size()));
+      const Result<> result = validate_syntax(format, repeat(chunk, 1024 * 1024 / chunk.size()));
       if (format == Format::json || format == Format::xml) {
         EXPECT_FALSE(result) << chunk;
       }

@@ -11,12 +11,12 @@
 namespace cc {
 
 inline std::string format_check_result(Format format, std::string_view content) {
-  const Result<> result = check_format(format, content);
+  const Result<> result = validate_syntax(format, content);
   return result ? "accepted" : result.error().message;
 }
 
 // The verdict on a document with this problem.
-inline std::string error_at(std::size_t line, std::size_t column, const ErrorValue& problem) {
+inline std::string syntax_error_message(std::size_t line, std::size_t column, const ErrorValue& problem) {
   return english_message(errors::SyntaxError{.line = line, .column = column, .problem = problem});
 }
 

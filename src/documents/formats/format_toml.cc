@@ -42,7 +42,7 @@ constexpr std::size_t kMaxTables = 20'000;
 // Finds the first position that is nested deeper than kMaxNestingDepth, counting the tables of the header and of dotted keys,
 // and brackets. Also reports too many tables. The result is correct for valid documents. After the first syntax error
 // it does not matter, because the parser stops there.
-SyntaxResult check_toml_limits(std::string_view content) {
+SyntaxCheckResult check_toml_limits(std::string_view content) {
   struct OpenBracket {
     std::size_t levels;  // including those of the dotted key before it
     bool is_array;
@@ -106,7 +106,7 @@ SyntaxResult check_toml_limits(std::string_view content) {
       key = 1;
       in_value = true;
     }
-    if (header + inside + key - 1 > kMaxNestingDepth) return SyntaxError{pos, too_deep_error()};
+    if (header + inside + key - 1 > kMaxNestingDepth) return SyntaxError{pos, nesting_too_deep_error()};
     if (tables > kMaxTables) {
       return SyntaxError{pos, errors::TomlTooManyTables{.limit = kMaxTables}};
     }
@@ -116,22 +116,22 @@ SyntaxResult check_toml_limits(std::string_view content) {
   return std::nullopt;
 }
 
-FlatSize toml_flat_size(const toml::node& node) {
-  FlatSize flat_size;
+FlattenedSize toml_flat_size(const toml::node& node) {
+  FlattenedSize flat_size;
   if (const toml::table* const table = node.as_table()) {
     for (auto&& [key, value] : *table)
       flat_size.add(key.length(), toml_flat_size(value));
   } else if (const toml::array* const array = node.as_array()) {
     for (const toml::node& item : *array)
-      flat_size.add(FlatSize::kIndexLength, toml_flat_size(item));
+      flat_size.add(FlattenedSize::kTypicalListIndexLength, toml_flat_size(item));
   }
   return flat_size;
 }
 
 }  // namespace
 
-SyntaxResult check_toml(std::string_view content, FlatSize& flat_size) {
-  if (SyntaxResult error = check_toml_limits(content)) return error;
+SyntaxCheckResult check_toml_syntax(std::string_view content, FlattenedSize& flat_size) {
+  if (SyntaxCheckResult error = check_toml_limits(content)) return error;
   const toml::parse_result parsed = toml::parse(content);
   if (parsed) {
     flat_size = toml_flat_size(parsed.table());

@@ -34,8 +34,8 @@ TEST(CheckToml, AcceptsVersion11) {
 }
 
 TEST(CheckToml, RejectsInvalidTomlThatTheLibraryAccepts) {
-  EXPECT_EQ(toml("a+b = 1\n"), error_at(1, 2, errors::TomlPlusInKey{}));
-  EXPECT_EQ(toml("a = 0x1.8p3\n"), error_at(1, 8, errors::TomlHexadecimalFraction{}));
+  EXPECT_EQ(toml("a+b = 1\n"), syntax_error_message(1, 2, errors::TomlPlusInKey{}));
+  EXPECT_EQ(toml("a = 0x1.8p3\n"), syntax_error_message(1, 8, errors::TomlHexadecimalFraction{}));
 }
 
 TEST(CheckToml, RejectsDuplicates) {
@@ -47,11 +47,11 @@ TEST(CheckToml, RejectsDuplicates) {
 
 TEST(CheckToml, ReportsThePositionOfAnError) {
   EXPECT_EQ(toml("a = \n"), "line 1, column 5: expected value, saw '\\n'");
-  EXPECT_EQ(toml("a = 1\n中 = 2\n"), error_at(2, 1, errors::TomlNotAscii{}));
-  EXPECT_EQ(toml("中文\n"), error_at(1, 1, errors::TomlNotAscii{}));
+  EXPECT_EQ(toml("a = 1\n中 = 2\n"), syntax_error_message(2, 1, errors::TomlNotAscii{}));
+  EXPECT_EQ(toml("中文\n"), syntax_error_message(1, 1, errors::TomlNotAscii{}));
   EXPECT_EQ(toml("a = '中' b\n"), "line 1, column 9: expected a comment or whitespace, saw 'b'");
   EXPECT_EQ(toml("a = [1, 2\n"), "line 2, column 1: encountered end-of-file");
-  EXPECT_EQ(toml("a = 1 é\n"), error_at(1, 7, errors::TomlNotAscii{}));
+  EXPECT_EQ(toml("a = 1 é\n"), syntax_error_message(1, 7, errors::TomlNotAscii{}));
   EXPECT_EQ(toml("a = n\n"), "line 1, column 6: expected 'nan', saw 'n\\x0A'");
   EXPECT_EQ(toml("[=]\n"), "line 1, column 2: expected bare key starting character or string delimiter, saw '='");
   EXPECT_EQ(toml("[[[a]]]\n"), "line 1, column 3: expected bare key starting character or string delimiter, saw '['");
@@ -62,20 +62,20 @@ TEST(CheckToml, ReportsThePositionOfAnError) {
 
 TEST(CheckToml, AcceptsUpTo100LevelsOfBrackets) {
   EXPECT_EQ(toml("a = " + repeat("[", 100) + repeat("]", 100)), "accepted");
-  EXPECT_EQ(toml("a = " + repeat("[", 101) + repeat("]", 101)), error_at(1, 105, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("a = " + repeat("[", 101) + repeat("]", 101)), syntax_error_message(1, 105, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("a = " + repeat("{a=", 100) + "1" + repeat("}", 100)), "accepted");
-  EXPECT_EQ(toml("a = " + repeat("{a=", 101)), error_at(1, 305, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("a = " + repeat("{a=", 101)), syntax_error_message(1, 305, errors::SyntaxTooDeep{.limit = 100}));
 }
 
 TEST(CheckToml, CountsDottedKeysAndHeadersAsLevels) {
   EXPECT_EQ(toml(repeat("a.", 100) + "b = 1.5"), "accepted");
-  EXPECT_EQ(toml(repeat("a.", 101) + "b = 1"), error_at(1, 202, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml(repeat("a.", 101) + "b = 1"), syntax_error_message(1, 202, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("[" + repeat("a.", 99) + "b]\nc = 1.5\n"), "accepted");
-  EXPECT_EQ(toml("[" + repeat("a.", 99) + "b]\nc.d = 1\n"), error_at(2, 2, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("[" + repeat("a.", 99) + "b]\nc.d = 1\n"), syntax_error_message(2, 2, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("[[" + repeat("a.", 98) + "b]]\nc = 1\n"), "accepted");
-  EXPECT_EQ(toml("[[" + repeat("a.", 99) + "b]]\nc = 1\n"), error_at(1, 204, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(toml("[[" + repeat("a.", 99) + "b]]\nc = 1\n"), syntax_error_message(1, 204, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml("[" + repeat("'a.]\\'.\"b\\\"]\". ", 49) + "b]\nc = {x.y = 1}\n"),
-            error_at(2, 7, errors::SyntaxTooDeep{.limit = 100}));
+            syntax_error_message(2, 7, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(toml(repeat("a.b.c=[[{d.e=1},{d.e=1.5}],[1.2,1.3]]\n[x.y]\n[[z]]\n", 1)), "accepted");
 }
 
@@ -84,7 +84,7 @@ TEST(CheckToml, AcceptsUpTo20000Tables) {
   for (int i = 0; i < 20'000; ++i)
     content += "a" + std::to_string(i) + ".b=1\n";
   EXPECT_EQ(toml(content), "accepted");
-  EXPECT_EQ(toml(content + "c.d=1"), error_at(20001, 2, errors::TomlTooManyTables{.limit = 20000}));
+  EXPECT_EQ(toml(content + "c.d=1"), syntax_error_message(20001, 2, errors::TomlTooManyTables{.limit = 20000}));
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ class XmlChecker {
     if (!parser_) throw std::bad_alloc();
   }
 
-  SyntaxResult run() {
+  SyntaxCheckResult run() {
     XML_Parser parser = parser_.get();
     XML_SetUserData(parser, this);
     XML_SetXmlDeclHandler(parser, [](void* self, const char* version, const char* encoding, int) {
@@ -60,7 +60,7 @@ class XmlChecker {
     return rest.substr(0, rest.find_first_of(" \t\r\n=/>;", rest.starts_with("</") ? 2 : 1));
   }
 
-  void stop(SyntaxResult error) {
+  void stop(SyntaxCheckResult error) {
     if (!error || error_) return;
     error_ = std::move(error);
     XML_StopParser(parser_.get(), XML_FALSE);
@@ -78,7 +78,7 @@ class XmlChecker {
 
   void on_start_tag() {
     open_.push_back(offset());
-    if (open_.size() > kMaxNestingDepth) stop(SyntaxError{offset(), too_deep_error()});
+    if (open_.size() > kMaxNestingDepth) stop(SyntaxError{offset(), nesting_too_deep_error()});
     check_entities();
   }
 
@@ -87,7 +87,7 @@ class XmlChecker {
     stop(find_unknown_entity(offset(), static_cast<std::size_t>(XML_GetCurrentByteCount(parser_.get()))));
   }
 
-  SyntaxResult find_unknown_entity(std::size_t begin, std::size_t size) const {
+  SyntaxCheckResult find_unknown_entity(std::size_t begin, std::size_t size) const {
     constexpr std::array<std::string_view, 5> kPredefinedEntities{"amp", "lt", "gt", "quot", "apos"};
     const std::string_view text = content_.substr(begin, size);
     for (std::size_t pos = text.find('&'); pos != std::string_view::npos; pos = text.find('&', pos + 1)) {
@@ -126,7 +126,7 @@ class XmlChecker {
       case XML_ERROR_INVALID_TOKEN:
         return explain_invalid_token(pos);
       case XML_ERROR_UNDEFINED_ENTITY:
-        if (SyntaxResult unknown = find_unknown_entity(pos, std::string_view::npos)) return *unknown;
+        if (SyntaxCheckResult unknown = find_unknown_entity(pos, std::string_view::npos)) return *unknown;
         break;
       default:
         break;
@@ -150,12 +150,12 @@ class XmlChecker {
   // With this encoding Expat ignores the declared one.
   std::unique_ptr<XML_ParserStruct, decltype(&XML_ParserFree)> parser_{XML_ParserCreate("UTF-8"), XML_ParserFree};
   std::vector<std::size_t> open_;  // offsets of the start tags
-  SyntaxResult error_;
+  SyntaxCheckResult error_;
 };
 
 }  // namespace
 
-SyntaxResult check_xml(std::string_view content) {
+SyntaxCheckResult check_xml_syntax(std::string_view content) {
   // These characters are invisible, so they are named. Expat would also take U+0000 for a sign of UTF-16.
   if (const std::size_t pos = find_control_character(content); pos != std::string_view::npos && content[pos] != 0x7F) {
     return SyntaxError{pos, control_character_error(content[pos])};

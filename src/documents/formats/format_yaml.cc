@@ -40,7 +40,7 @@ class YamlChecker : public YAML::EventHandler {
         visitor_(visitor),
         has_directive_(content.starts_with('%') || content.contains("\n%") || content.contains("\r%")) {}
 
-  const FlatSize& flat_size() const { return flat_; }
+  const FlattenedSize& flat_size() const { return flat_; }
   // The parser has reported everything before this offset.
   std::size_t parsed_offset() const { return parsed_offset_; }
 
@@ -142,7 +142,7 @@ class YamlChecker : public YAML::EventHandler {
     bool is_scalar = false;
     Key text;
     std::size_t size = 0, depth = 0;
-    FlatSize flat_size{};
+    FlattenedSize flat_size{};
   };
   struct OpenCollection {
     std::size_t offset;
@@ -152,8 +152,8 @@ class YamlChecker : public YAML::EventHandler {
     std::size_t key_offset = std::string_view::npos;  // offset of the last key that is not null
     std::map<Key, std::size_t> keys{};                // key → offset
     std::size_t size = 1, depth = 1;                  // including expanded aliases, so far
-    FlatSize flat_size{};
-    std::size_t key_size = FlatSize::kIndexLength;  // of the next value
+    FlattenedSize flat_size{};
+    std::size_t key_size = FlattenedSize::kTypicalListIndexLength;  // of the next value
   };
 
   std::size_t offset(const YAML::Mark& mark) {
@@ -230,15 +230,15 @@ class YamlChecker : public YAML::EventHandler {
 
   void add_scalar(std::size_t pos, YAML::anchor_t anchor, Key text) {
     const std::size_t size = 1 + (text ? text->size() : 0);
-    const FlatSize flat_size{.bytes = FlatSize::kBytesPerKey + size};
+    const FlattenedSize flat_size{.bytes = FlattenedSize::kKeyOverheadBytes + size};
     if (anchor != YAML::NullAnchor) anchors_[anchor] = {true, true, text, size, 0, flat_size};
     add_node(pos, size, flat_size, 0, std::move(text), true);
   }
 
   // Called for each complete node: counts it in the collection around it, and checks whether a key is a duplicate.
-  void add_node(std::size_t pos, std::size_t size, const FlatSize& flat_size, std::size_t depth, Key text, bool is_scalar) {
+  void add_node(std::size_t pos, std::size_t size, const FlattenedSize& flat_size, std::size_t depth, Key text, bool is_scalar) {
     if (open_.empty()) {
-      flat_.bytes += flat_size.bytes + 2 * FlatSize::kBytesPerKey;  // a document has its own lists
+      flat_.bytes += flat_size.bytes + 2 * FlattenedSize::kKeyOverheadBytes;  // a document has its own lists
       return;
     }
     OpenCollection& parent = open_.back();
@@ -247,7 +247,7 @@ class YamlChecker : public YAML::EventHandler {
     if (parent.is_map && parent.key_is_next) {
       parent.key_offset = is_scalar && !text ? std::string_view::npos : pos;
       parent.key_size = size;
-      if (!is_scalar) parent.flat_size.add(FlatSize::kIndexLength, flat_size);  // the keys of a !!set become the items of a list
+      if (!is_scalar) parent.flat_size.add(FlattenedSize::kTypicalListIndexLength, flat_size);  // the keys of a !!set become the items of a list
     } else {
       parent.flat_size.add(parent.key_size, flat_size);
     }
@@ -260,7 +260,7 @@ class YamlChecker : public YAML::EventHandler {
 
   void begin_collection(std::size_t pos, YAML::anchor_t anchor, std::string_view tag, bool is_map, bool is_flow) {
     reject_tab_indentation(pos);
-    if (open_.size() == kMaxNestingDepth) stop(pos, too_deep_error());
+    if (open_.size() == kMaxNestingDepth) stop(pos, nesting_too_deep_error());
     notify_visitor(is_map ? YamlNode::Kind::map : YamlNode::Kind::list, pos, {}, tag, is_flow);
     if (anchor != YAML::NullAnchor) anchors_[anchor] = {};
     open_.push_back({.offset = pos,
@@ -289,7 +289,7 @@ class YamlChecker : public YAML::EventHandler {
   std::vector<OpenCollection> open_;
   std::map<YAML::anchor_t, AnchorInfo> anchors_;
   std::size_t expansion_size_ = 0;  // size added by aliases
-  FlatSize flat_;          // of the complete documents
+  FlattenedSize flat_;          // of the complete documents
 };
 
 // Passes the content to the parser in pieces, and stops the parser if it has read too far ahead of its events. The
@@ -367,7 +367,7 @@ LocalizedMessage translate_parser_error(const std::string& reason) {
 }
 
 // `space_offsets`: see Feed.
-SyntaxResult check_nodes(std::string_view content, FlatSize& flat_size, YamlVisitor* visitor,
+SyntaxCheckResult check_nodes(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor,
                          const std::vector<std::size_t>& space_offsets) {
   try {
     YamlChecker checker(content, visitor);
@@ -382,7 +382,7 @@ SyntaxResult check_nodes(std::string_view content, FlatSize& flat_size, YamlVisi
   } catch (const StopParsing& stop) {
     return stop.error;
   } catch (const YAML::DeepRecursion& error) {
-    return SyntaxError{static_cast<std::size_t>(std::max(error.mark.pos, 0)), too_deep_error()};
+    return SyntaxError{static_cast<std::size_t>(std::max(error.mark.pos, 0)), nesting_too_deep_error()};
   } catch (const YAML::Exception& error) {
     return SyntaxError{error.mark.is_null() ? content.size() : static_cast<std::size_t>(error.mark.pos),
                        translate_parser_error(error.msg)};
@@ -392,7 +392,7 @@ SyntaxResult check_nodes(std::string_view content, FlatSize& flat_size, YamlVisi
 
 }  // namespace
 
-SyntaxResult check_yaml(std::string_view content, FlatSize& flat_size, YamlVisitor* visitor) {
+SyntaxCheckResult check_yaml_syntax(std::string_view content, FlattenedSize& flat_size, YamlVisitor* visitor) {
   // YAML allows no control characters; yaml-cpp would treat U+0004 as the end, and U+0000 as another encoding.
   if (const std::size_t pos = find_control_character(content); pos != std::string_view::npos) {
     return SyntaxError{pos, control_character_error(content[pos])};
@@ -405,7 +405,7 @@ SyntaxResult check_yaml(std::string_view content, FlatSize& flat_size, YamlVisit
   // Tabs in the middle of a text do not matter to find out which of the blanks are before a node.
   SpaceBeforeNodeFilter before_nodes(space_offsets);
   if (auto error = check_nodes(content, flat_size, &before_nodes, space_offsets)) return error;
-  return check_nodes(content, flat_size, visitor, before_nodes.matches());
+  return check_nodes(content, flat_size, visitor, before_nodes.matched_offsets());
 }
 
 }  // namespace cc

@@ -13,10 +13,10 @@ std::string yaml(std::string_view content) {
 TEST(CheckYaml, LimitsItemsInATreeToAboutTwoHundredThousand) {
   const LocalizedMessage refused = errors::YamlTooManyItems{.limit = 200000};
   EXPECT_EQ(yaml("[" + repeat("1,", 200'000) + "]"), "accepted");
-  EXPECT_EQ(yaml("- a\n- [" + repeat("1,", 210'000) + "]"), error_at(1, 3, refused));
-  EXPECT_EQ(yaml("{a: [" + repeat("1,", 210'000) + "]}"), error_at(1, 1, refused));
-  EXPECT_EQ(yaml(repeat("[\n", 210'000)), error_at(1, 1, refused));
-  EXPECT_EQ(yaml("[ # ]\n" + repeat("[ # ]\n", 210'000)), error_at(1, 1, refused));
+  EXPECT_EQ(yaml("- a\n- [" + repeat("1,", 210'000) + "]"), syntax_error_message(1, 3, refused));
+  EXPECT_EQ(yaml("{a: [" + repeat("1,", 210'000) + "]}"), syntax_error_message(1, 1, refused));
+  EXPECT_EQ(yaml(repeat("[\n", 210'000)), syntax_error_message(1, 1, refused));
+  EXPECT_EQ(yaml("[ # ]\n" + repeat("[ # ]\n", 210'000)), syntax_error_message(1, 1, refused));
 }
 
 TEST(CheckYaml, AcceptsAnyNumberOfItemsInAVisitor) {

@@ -23,7 +23,7 @@ TEST(CheckYaml, AcceptsAQuestionMarkInATextBetweenBrackets) {
        {"[http://host/a?b=1, x]", "{when: 0 15 2 * * ?}", "[a?]", "{a?b: 1}", "[why?, \"why?\"]", "a: b?c\n",
         "[? a : b]", "{? a : b, c: d}", "? a?b\n: c\n", "- ? a\n  : b\n", "[a,\n ? b : c]", "a: !<tag:x?y> b\n"})
     EXPECT_EQ(yaml(fine), "accepted") << fine;
-  EXPECT_EQ(yaml("{a?b: 1, \"a?b\": 2}"), error_at(1, 10, errors::SyntaxDuplicateKey{.key = "a?b", .first_line = 1}));
+  EXPECT_EQ(yaml("{a?b: 1, \"a?b\": 2}"), syntax_error_message(1, 10, errors::SyntaxDuplicateKey{.key = "a?b", .first_line = 1}));
 }
 
 TEST(CheckYaml, AcceptsABlockTextAfterAnAnchorOrATag) {
@@ -32,9 +32,9 @@ TEST(CheckYaml, AcceptsABlockTextAfterAnAnchorOrATag) {
         "- - &a !!str |2 # comment\n      make\n    it\n  - *a\n", "? &a |\n  make\n: !!str |+\n  it\n\n",
         "- &a |\r\n  make\r\n- *a\r\n", "a: |\n  - &a |\n  make\nb: 'x\n  - &a |\n  y'\n"})
     EXPECT_EQ(yaml(fine), "accepted") << fine;
-  EXPECT_EQ(yaml("- &a |\n  make\n it\n"), error_at(3, 2, errors::YamlExpectedItem{}));
+  EXPECT_EQ(yaml("- &a |\n  make\n it\n"), syntax_error_message(3, 2, errors::YamlExpectedItem{}));
   EXPECT_EQ(yaml("- &a |\n  make\n- {a: 1, a: 2}\n"),
-            error_at(3, 10, errors::SyntaxDuplicateKey{.key = "a", .first_line = 3}));
+            syntax_error_message(3, 10, errors::SyntaxDuplicateKey{.key = "a", .first_line = 3}));
 }
 
 TEST(CheckYaml, AcceptsASingleScalar) {
@@ -53,26 +53,26 @@ TEST(CheckYaml, AcceptsSeveralDocuments) {
 
 TEST(CheckYaml, RejectsTwoNodesInOneDocument) {
   const LocalizedMessage expected = errors::YamlExpectedDocumentEnd{};
-  EXPECT_EQ(yaml("- a\nb: 1\n"), error_at(2, 1, expected));
-  EXPECT_EQ(yaml("[a]\n[b]\n"), error_at(2, 1, expected));
-  EXPECT_EQ(yaml("[]---\"a\""), error_at(1, 3, expected));
-  EXPECT_EQ(yaml("\"a\" \"b\""), error_at(1, 5, expected));
+  EXPECT_EQ(yaml("- a\nb: 1\n"), syntax_error_message(2, 1, expected));
+  EXPECT_EQ(yaml("[a]\n[b]\n"), syntax_error_message(2, 1, expected));
+  EXPECT_EQ(yaml("[]---\"a\""), syntax_error_message(1, 3, expected));
+  EXPECT_EQ(yaml("\"a\" \"b\""), syntax_error_message(1, 5, expected));
 }
 
 TEST(CheckYaml, RejectsInvalidStartsOfANode) {
-  EXPECT_EQ(yaml(",\n"), error_at(1, 1, errors::YamlExpectedDocumentEnd{}));
-  EXPECT_EQ(yaml("...\n,\n"), error_at(2, 1, errors::YamlInvalidStartOfValue{}));
+  EXPECT_EQ(yaml(",\n"), syntax_error_message(1, 1, errors::YamlExpectedDocumentEnd{}));
+  EXPECT_EQ(yaml("...\n,\n"), syntax_error_message(2, 1, errors::YamlInvalidStartOfValue{}));
 }
 
 TEST(CheckYaml, RejectsADuplicateKeyInOneMapping) {
   EXPECT_EQ(yaml("server:\n  port: 1\n  host: a\n  port: 2\n"),
-            error_at(4, 3, errors::SyntaxDuplicateKey{.key = "port", .first_line = 2}));
-  EXPECT_EQ(yaml("{a: 1, \"a\": 2}"), error_at(1, 8, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
-  EXPECT_EQ(yaml("\"\\u4e2d\": 1\n中: 2\n"), error_at(2, 1, errors::SyntaxDuplicateKey{.key = "中", .first_line = 1}));
-  EXPECT_EQ(yaml("a: 1\n? a\n: 2\n"), error_at(2, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
-  EXPECT_EQ(yaml("1: a\n'1': b\n"), error_at(2, 1, errors::SyntaxDuplicateKey{.key = "1", .first_line = 1}));
-  EXPECT_EQ(yaml("~: a\nnull: b\n"), error_at(2, 1, errors::SyntaxDuplicateKey{.key = "null", .first_line = 1}));
-  EXPECT_EQ(yaml("&k a: 1\n*k : 2\n"), error_at(2, 1, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+            syntax_error_message(4, 3, errors::SyntaxDuplicateKey{.key = "port", .first_line = 2}));
+  EXPECT_EQ(yaml("{a: 1, \"a\": 2}"), syntax_error_message(1, 8, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+  EXPECT_EQ(yaml("\"\\u4e2d\": 1\n中: 2\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "中", .first_line = 1}));
+  EXPECT_EQ(yaml("a: 1\n? a\n: 2\n"), syntax_error_message(2, 3, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
+  EXPECT_EQ(yaml("1: a\n'1': b\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "1", .first_line = 1}));
+  EXPECT_EQ(yaml("~: a\nnull: b\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "null", .first_line = 1}));
+  EXPECT_EQ(yaml("&k a: 1\n*k : 2\n"), syntax_error_message(2, 1, errors::SyntaxDuplicateKey{.key = "a", .first_line = 1}));
 }
 
 TEST(CheckYaml, AcceptsTheSameKeyInDifferentMappings) {
@@ -86,7 +86,7 @@ TEST(CheckYaml, AcceptsAnchorsAliasesAndMergeKeys) {
   EXPECT_EQ(yaml("base: &base {x: 1}\na:\n  <<: *base\n  x: 2\nb: *base\nc: {<<: [*base, *base]}\n"), "accepted");
   EXPECT_EQ(yaml("a: &x 1\na2: &x 2\nb: *x\n"), "accepted");
   EXPECT_EQ(yaml("b: &b {}\na:\n  <<: *b\n  <<: *b\n"),
-            error_at(4, 3, errors::SyntaxDuplicateKey{.key = "<<", .first_line = 3}));
+            syntax_error_message(4, 3, errors::SyntaxDuplicateKey{.key = "<<", .first_line = 3}));
 }
 
 TEST(CheckYaml, RejectsUndefinedAndRecursiveAliases) {
@@ -94,7 +94,7 @@ TEST(CheckYaml, RejectsUndefinedAndRecursiveAliases) {
   EXPECT_THAT(yaml("a: *b\n"), testing::StartsWith("line 1, column 4: the referenced anchor is not defined"));
   EXPECT_THAT(yaml("a: &x 1\n---\nb: *x\n"),
               testing::StartsWith("line 3, column 4: the referenced anchor is not defined"));
-  EXPECT_EQ(yaml("a: &x [1, *x]\n"), error_at(1, 11, errors::YamlRecursiveAlias{}));
+  EXPECT_EQ(yaml("a: &x [1, *x]\n"), syntax_error_message(1, 11, errors::YamlRecursiveAlias{}));
 }
 
 TEST(CheckYaml, NeverExpandsAnAliasBomb) {
@@ -106,7 +106,7 @@ TEST(CheckYaml, NeverExpandsAnAliasBomb) {
       bomb += ", " + previous;
     bomb += "]\n";
   }
-  EXPECT_EQ(yaml(bomb), error_at(7, 25, errors::YamlAliasesTooLarge{.mebibytes = 10}));
+  EXPECT_EQ(yaml(bomb), syntax_error_message(7, 25, errors::YamlAliasesTooLarge{.mebibytes = 10}));
 }
 
 TEST(CheckYaml, CountsExpandedAliasesOfAllDocuments) {
@@ -114,7 +114,7 @@ TEST(CheckYaml, CountsExpandedAliasesOfAllDocuments) {
   for (int i = 0; i < 60; ++i)
     document += "b" + std::to_string(i) + ": *a\n";
   EXPECT_EQ(yaml(document), "accepted");
-  EXPECT_EQ(yaml(document + document), error_at(109, 6, errors::YamlAliasesTooLarge{.mebibytes = 10}));
+  EXPECT_EQ(yaml(document + document), syntax_error_message(109, 6, errors::YamlAliasesTooLarge{.mebibytes = 10}));
 }
 
 TEST(CheckYaml, CountsLevelsThroughAliases) {
@@ -123,16 +123,16 @@ TEST(CheckYaml, CountsLevelsThroughAliases) {
     deep += "a" + std::to_string(i) + ": &a" + std::to_string(i) + " [*a" + std::to_string(i - 1) + "]\n";
   }
   EXPECT_EQ(yaml(deep), "accepted");
-  EXPECT_EQ(yaml(deep + "a99: [*a98]\n"), error_at(100, 7, errors::YamlAliasesTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(deep + "a99: [*a98]\n"), syntax_error_message(100, 7, errors::YamlAliasesTooDeep{.limit = 100}));
 }
 
 TEST(CheckYaml, RejectsTabsAsIndentation) {
   const LocalizedMessage tab = errors::YamlTabIndentation{};
-  EXPECT_EQ(yaml("a:\n\tb: 1\n"), error_at(2, 2, tab));
+  EXPECT_EQ(yaml("a:\n\tb: 1\n"), syntax_error_message(2, 2, tab));
   EXPECT_EQ(yaml("a:\n\t- b\n"), "line 2, column 2: illegal block entry");
-  EXPECT_EQ(yaml("a:\n  \tb: 1\n"), error_at(2, 4, tab));
-  EXPECT_EQ(yaml("\ta: 1\n"), error_at(1, 2, tab));
-  EXPECT_EQ(yaml("a:\n\tb\n"), error_at(2, 2, tab));
+  EXPECT_EQ(yaml("a:\n  \tb: 1\n"), syntax_error_message(2, 4, tab));
+  EXPECT_EQ(yaml("\ta: 1\n"), syntax_error_message(1, 2, tab));
+  EXPECT_EQ(yaml("a:\n\tb\n"), syntax_error_message(2, 2, tab));
 }
 
 TEST(CheckYaml, AcceptsTabsOutsideTheIndentation) {
@@ -143,28 +143,28 @@ TEST(CheckYaml, AcceptsTabsOutsideTheIndentation) {
 
 TEST(CheckYaml, ReportsThePositionOfAnError) {
   EXPECT_EQ(yaml("a: [1, 2\nb: 3\n"), "line 2, column 2: expected \",\" or \"]\"");
-  EXPECT_EQ(yaml("a: 'b\n"), error_at(1, 4, errors::YamlUnclosedQuote{}));
-  EXPECT_EQ(yaml("a: b: c\n"), error_at(1, 5, errors::YamlMisplacedColon{}));
-  EXPECT_EQ(yaml("a:\n  - b\n c: 1\n"), error_at(3, 2, errors::YamlExpectedKey{}));
-  EXPECT_EQ(yaml("中文: @x\n"), error_at(1, 5, errors::YamlInvalidStartOfValue{}));
-  EXPECT_EQ(yaml("a: \"\\q\"\n"), error_at(1, 7, errors::YamlUnknownEscape{}));
+  EXPECT_EQ(yaml("a: 'b\n"), syntax_error_message(1, 4, errors::YamlUnclosedQuote{}));
+  EXPECT_EQ(yaml("a: b: c\n"), syntax_error_message(1, 5, errors::YamlMisplacedColon{}));
+  EXPECT_EQ(yaml("a:\n  - b\n c: 1\n"), syntax_error_message(3, 2, errors::YamlExpectedKey{}));
+  EXPECT_EQ(yaml("中文: @x\n"), syntax_error_message(1, 5, errors::YamlInvalidStartOfValue{}));
+  EXPECT_EQ(yaml("a: \"\\q\"\n"), syntax_error_message(1, 7, errors::YamlUnknownEscape{}));
   EXPECT_EQ(yaml("a: }\n"), "line 1, column 4: illegal flow end");
-  EXPECT_EQ(yaml("a: 'b' c\n"), error_at(1, 8, errors::YamlExpectedKey{}));
-  EXPECT_EQ(yaml("a: 1\n b: 2\n"), error_at(2, 3, errors::YamlMisplacedColon{}));
-  EXPECT_EQ(yaml("a:\n    b: 1\n  c: 2\n"), error_at(3, 3, errors::YamlExpectedKey{}));
-  EXPECT_EQ(yaml("a: !!str\n  - x\nb\n"), error_at(3, 1, errors::YamlExpectedColon{}));
-  EXPECT_EQ(yaml("%YAML 1.2\na: 1\n"), error_at(2, 1, errors::YamlDirectiveWithoutDocument{}));
+  EXPECT_EQ(yaml("a: 'b' c\n"), syntax_error_message(1, 8, errors::YamlExpectedKey{}));
+  EXPECT_EQ(yaml("a: 1\n b: 2\n"), syntax_error_message(2, 3, errors::YamlMisplacedColon{}));
+  EXPECT_EQ(yaml("a:\n    b: 1\n  c: 2\n"), syntax_error_message(3, 3, errors::YamlExpectedKey{}));
+  EXPECT_EQ(yaml("a: !!str\n  - x\nb\n"), syntax_error_message(3, 1, errors::YamlExpectedColon{}));
+  EXPECT_EQ(yaml("%YAML 1.2\na: 1\n"), syntax_error_message(2, 1, errors::YamlDirectiveWithoutDocument{}));
   EXPECT_EQ(yaml("%YAML 2.0\n---\na: 1\n"), "line 1, column 1: YAML major version too large");
 }
 
 TEST(CheckYaml, RejectsMissingParts) {
-  EXPECT_EQ(yaml("a: 1\nb\n"), error_at(2, 1, errors::YamlExpectedColon{}));
-  EXPECT_EQ(yaml("a: 1\n[b]\n"), error_at(2, 1, errors::YamlExpectedKey{}));
-  EXPECT_EQ(yaml("[a,,b]"), error_at(1, 4, errors::YamlNothingBeforeComma{}));
-  EXPECT_EQ(yaml("[,]"), error_at(1, 2, errors::YamlNothingBeforeComma{}));
-  EXPECT_EQ(yaml("{a: 1,,}"), error_at(1, 7, errors::YamlNothingBeforeComma{}));
-  EXPECT_EQ(yaml("a: \"b\n\"c\": \"d\n"), error_at(2, 2, errors::YamlExpectedKey{}));
-  EXPECT_EQ(yaml("a: &x !t # comment\n  'b\n"), error_at(2, 3, errors::YamlUnclosedQuote{}));
+  EXPECT_EQ(yaml("a: 1\nb\n"), syntax_error_message(2, 1, errors::YamlExpectedColon{}));
+  EXPECT_EQ(yaml("a: 1\n[b]\n"), syntax_error_message(2, 1, errors::YamlExpectedKey{}));
+  EXPECT_EQ(yaml("[a,,b]"), syntax_error_message(1, 4, errors::YamlNothingBeforeComma{}));
+  EXPECT_EQ(yaml("[,]"), syntax_error_message(1, 2, errors::YamlNothingBeforeComma{}));
+  EXPECT_EQ(yaml("{a: 1,,}"), syntax_error_message(1, 7, errors::YamlNothingBeforeComma{}));
+  EXPECT_EQ(yaml("a: \"b\n\"c\": \"d\n"), syntax_error_message(2, 2, errors::YamlExpectedKey{}));
+  EXPECT_EQ(yaml("a: &x !t # comment\n  'b\n"), syntax_error_message(2, 3, errors::YamlUnclosedQuote{}));
 }
 
 TEST(CheckYaml, AcceptsOmittedOptionalParts) {
@@ -178,18 +178,18 @@ TEST(CheckYaml, RejectsControlCharacters) {
   EXPECT_EQ(yaml("a: 1\nb: \x04x\n"), "line 2, column 4: control character U+0004");
   EXPECT_EQ(yaml("a: é\u0085\u00A0\uFFFD\n"), "accepted");
   for (const std::string_view character : {"\xC2\x81", "\xEF\xBF\xBE", "\xEF\xBF\xBF"}) {
-    EXPECT_EQ(yaml("a: é" + std::string(character) + "\n"), error_at(1, 5, errors::YamlForbiddenCharacter{}));
+    EXPECT_EQ(yaml("a: é" + std::string(character) + "\n"), syntax_error_message(1, 5, errors::YamlForbiddenCharacter{}));
   }
 }
 
 TEST(CheckYaml, AcceptsUpTo100Levels) {
   EXPECT_EQ(yaml(repeat("[", 100) + repeat("]", 100)), "accepted");
-  EXPECT_EQ(yaml(repeat("[", 101) + repeat("]", 101)), error_at(1, 101, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(repeat("[", 101) + repeat("]", 101)), syntax_error_message(1, 101, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(yaml(repeat("{a: ", 100) + "1" + repeat("}", 100)), "accepted");
-  EXPECT_EQ(yaml(repeat("{a: ", 101) + "1" + repeat("}", 101)), error_at(1, 401, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(repeat("{a: ", 101) + "1" + repeat("}", 101)), syntax_error_message(1, 401, errors::SyntaxTooDeep{.limit = 100}));
   EXPECT_EQ(yaml(repeat("- ", 100) + "1"), "accepted");
-  EXPECT_EQ(yaml(repeat("- ", 101) + "1"), error_at(1, 201, errors::SyntaxTooDeep{.limit = 100}));
-  EXPECT_EQ(yaml(repeat("[", 10'001)), error_at(1, 51, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(repeat("- ", 101) + "1"), syntax_error_message(1, 201, errors::SyntaxTooDeep{.limit = 100}));
+  EXPECT_EQ(yaml(repeat("[", 10'001)), syntax_error_message(1, 51, errors::SyntaxTooDeep{.limit = 100}));
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ inline std::size_t toml_position_to_offset(std::string_view content, const toml:
 // The same for many positions, each in constant time.
 class TomlOffsetIndex {
  public:
-  explicit TomlOffsetIndex(std::string_view content) : size_(content.size()) {
+  explicit TomlOffsetIndex(std::string_view content) : content_size_(content.size()) {
     for (std::size_t pos = 0; pos < content.size(); ++pos) {
       if ((static_cast<unsigned char>(content[pos]) & 0xC0) != 0x80) char_offsets_.push_back(pos);
       if (content[pos] == '\n') line_starts_.push_back(char_offsets_.size());
@@ -64,13 +64,13 @@ class TomlOffsetIndex {
   }
 
   std::size_t to_offset(const toml::source_position& position) const {
-    if (position.line == 0 || position.line > line_starts_.size()) return size_;
+    if (position.line == 0 || position.line > line_starts_.size()) return content_size_;
     const std::size_t character = line_starts_[position.line - 1] + std::max<std::size_t>(position.column, 1) - 1;
-    return character < char_offsets_.size() ? char_offsets_[character] : size_;
+    return character < char_offsets_.size() ? char_offsets_[character] : content_size_;
   }
 
  private:
-  std::size_t size_;
+  std::size_t content_size_;
   std::vector<std::size_t> char_offsets_;  // the offset of each
   std::vector<std::size_t> line_starts_{0};    // the index of the first character of each
 };

@@ -14,7 +14,7 @@ namespace {
 
 // Reverses join_surrogate_pairs(): in a text that does not support escapes, the two escapes were literal text.
 void split_surrogate_pairs(std::string& text) {
-  constexpr std::size_t kJoinedLength = kSurrogatePairLength - 2;
+  constexpr std::size_t kJoinedLength = kEscapedSurrogatePairLength - 2;
   for (std::size_t pos = text.find(kFillerChar); pos != std::string::npos; pos = text.find(kFillerChar, pos)) {
     std::uint32_t code = 0;
     if (pos >= kJoinedLength && text.compare(pos - kJoinedLength, 2, "\\U") == 0)
@@ -26,7 +26,7 @@ void split_surrogate_pairs(std::string& text) {
     const bool is_lowercase =
         std::ranges::none_of(text.substr(pos - kJoinedLength + 2, 8), [](char c) { return c >= 'A' && c <= 'F'; });
     code -= 0x10000;
-    text.replace(pos - kJoinedLength, kSurrogatePairLength,
+    text.replace(pos - kJoinedLength, kEscapedSurrogatePairLength,
                  fmt::format(fmt::runtime(is_lowercase ? "\\u{:04x}\\u{:04x}" : "\\u{:04X}\\u{:04X}"),
                              0xD800 + (code >> 10), 0xDC00 + (code & 0x3FF)));
   }
@@ -82,15 +82,15 @@ std::optional<char32_t> decode_surrogate_pair(std::string_view text) {
     const char* const end = text.data() + pos + 6;
     return std::from_chars(text.data() + pos + 2, end, value, 16).ptr == end ? value : 0;
   };
-  if (text.size() < kSurrogatePairLength || (text[2] != 'd' && text[2] != 'D')) return std::nullopt;
-  const std::uint32_t high = half(0), low = half(kSurrogatePairLength / 2);
+  if (text.size() < kEscapedSurrogatePairLength || (text[2] != 'd' && text[2] != 'D')) return std::nullopt;
+  const std::uint32_t high = half(0), low = half(kEscapedSurrogatePairLength / 2);
   if (high < 0xD800 || high > 0xDBFF || low < 0xDC00 || low > 0xDFFF) return std::nullopt;
   return 0x10000 + ((high - 0xD800) << 10) + (low - 0xDC00);
 }
 
 void join_surrogate_pairs(std::string& chunk, std::string_view content, std::size_t offset) {
-  const std::size_t begin = offset - std::min(offset, kSurrogatePairLength - 1);
-  const std::string_view part = content.substr(begin, offset - begin + chunk.size() + kSurrogatePairLength - 1);
+  const std::size_t begin = offset - std::min(offset, kEscapedSurrogatePairLength - 1);
+  const std::string_view part = content.substr(begin, offset - begin + chunk.size() + kEscapedSurrogatePairLength - 1);
   for (std::size_t pos = part.find("\\u"); pos != std::string_view::npos; pos = part.find("\\u", pos + 2)) {
     const std::optional<char32_t> character = decode_surrogate_pair(part.substr(pos));
     if (!character) continue;
@@ -99,11 +99,11 @@ void join_surrogate_pairs(std::string& chunk, std::string_view content, std::siz
     const bool is_lowercase = part[pos + 2] == 'd';
     const std::string joined = fmt::format(fmt::runtime(is_lowercase ? "\\U{:08x}{}{}" : "\\U{:08X}{}{}"),
                                            static_cast<std::uint32_t>(*character), kFillerChar, kFillerChar);
-    for (std::size_t i = 0; i < kSurrogatePairLength; ++i) {
+    for (std::size_t i = 0; i < kEscapedSurrogatePairLength; ++i) {
       const std::size_t to = begin + pos + i;
       if (to >= offset && to - offset < chunk.size()) chunk[to - offset] = joined[i];
     }
-    pos += kSurrogatePairLength - 2;
+    pos += kEscapedSurrogatePairLength - 2;
   }
 }
 
@@ -118,15 +118,15 @@ std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view conte
 }
 
 void SpaceBeforeNodeFilter::on_node(const YamlNode& node) {
-  if (node.offset > 0 && std::ranges::binary_search(space_offsets_, node.offset - 1)) matches_.push_back(node.offset - 1);
+  if (node.offset > 0 && std::ranges::binary_search(space_offsets_, node.offset - 1)) matched_offsets_.push_back(node.offset - 1);
 }
 
 std::string preprocess_yaml(std::string_view content) {
   std::string out(content);
   if (const auto space_offsets = find_spaces_before_block_scalars(content); !space_offsets.empty()) {
     SpaceBeforeNodeFilter nodes(space_offsets);
-    if (FlatSize unused; !check_yaml(content, unused, &nodes)) {
-      for (const std::size_t pos : nodes.matches())
+    if (FlattenedSize unused; !check_yaml_syntax(content, unused, &nodes)) {
+      for (const std::size_t pos : nodes.matched_offsets())
         out[pos] = '\t';
     }
   }

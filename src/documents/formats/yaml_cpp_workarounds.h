@@ -26,7 +26,7 @@ void replace_lone_carriage_returns(std::string& chunk, char next_char) noexcept;
 
 // yaml-cpp rejects a surrogate pair of escapes, \ud83d\ude00, which is valid JSON and accepted by most readers. Returns
 // the character of the pair at the start of the text; nullopt if there is none.
-inline constexpr std::size_t kSurrogatePairLength = 12;  // bytes of both escapes
+inline constexpr std::size_t kEscapedSurrogatePairLength = 12;  // bytes of both escapes
 std::optional<char32_t> decode_surrogate_pair(std::string_view text);
 
 // Joins the pairs in `chunk`, which begins at that offset of the content; its length does not change.
@@ -43,7 +43,7 @@ std::vector<std::size_t> find_spaces_before_block_scalars(std::string_view conte
 class SpaceBeforeNodeFilter : public YamlVisitor {
  public:
   explicit SpaceBeforeNodeFilter(const std::vector<std::size_t>& space_offsets) : space_offsets_(space_offsets) {}
-  const std::vector<std::size_t>& matches() const { return matches_; }
+  const std::vector<std::size_t>& matched_offsets() const { return matched_offsets_; }
 
   void on_document(std::size_t) override {}
   void on_anchor(std::string_view, std::size_t) override {}
@@ -52,7 +52,7 @@ class SpaceBeforeNodeFilter : public YamlVisitor {
 
  private:
   const std::vector<std::size_t>& space_offsets_;
-  std::vector<std::size_t> matches_;
+  std::vector<std::size_t> matched_offsets_;
 };
 
 // Returns the content prepared for the parser; offsets do not change. requires: no byte order mark

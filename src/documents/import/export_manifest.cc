@@ -40,7 +40,7 @@ Result<SourceRelease> read_source_release(const json::value& value) {
                         .content = string_member(*object, "content"),
                         .encrypted_data_key = string_member(*object, "encrypted_data_key")};
   if (object->contains("time")) {
-    TRY(release.time, parse_time(string_member(*object, "time")));
+    TRY(release.time, parse_timestamp(string_member(*object, "time")));
   }
   return release;
 }
@@ -63,7 +63,7 @@ Result<> read_source_history(const json::object& object, ManifestEntry& entry) {
 
 json::object source_release_json(const SourceRelease& release) {
   json::object object{{"author", release.author}, {"comment", release.comment}, {"content", release.content}};
-  if (release.time != Timestamp{}) object["time"] = format_time(release.time);
+  if (release.time != Timestamp{}) object["time"] = format_timestamp(release.time);
   if (!release.encrypted_data_key.empty()) object["encrypted_data_key"] = release.encrypted_data_key;
   return object;
 }
@@ -131,8 +131,8 @@ const ManifestEntry* ExportManifest::find(std::string_view name) const {
   return found == configs.end() ? nullptr : &found->second;
 }
 
-bool is_hidden_path(std::string_view name) {
-  return name.starts_with('.') || name.find("/.") != std::string_view::npos;
+bool is_hidden_path(std::string_view path) {
+  return path.starts_with('.') || path.find("/.") != std::string_view::npos;
 }
 
 bool is_system_file(std::string_view name) {
@@ -165,7 +165,7 @@ std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const
   return removed;
 }
 
-ExportManifest prefix_manifest(std::string_view directory, ExportManifest manifest) {
+ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest manifest) {
   ExportManifest out;
   const std::string end = fmt::format("/{}", directory);
   if (manifest.origin.scope.ends_with(end)) {

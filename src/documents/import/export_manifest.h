@@ -17,7 +17,7 @@ namespace cc {
 // folder.
 constexpr std::string_view kManifestFile = ".config-center.json";
 
-constexpr std::string_view kProposedDeletion = "deleted";
+constexpr std::string_view kProposedDeletionMarker = "deleted";
 
 // A release in another product.
 struct SourceRelease {
@@ -34,7 +34,7 @@ struct ManifestEntry {
   Revision revision = 0;  // revision of the export; 0 if it is unknown or the config did not exist
   std::string md5 = {};   // MD5 of the exported content; empty if unknown
   bool removed = false;   // the file was removed, and the config must be deleted
-  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletion; empty: none
+  // MD5 of newer content that was proposed in a change request or saved as a draft, or kProposedDeletionMarker; empty: none
   std::string proposed_md5 = {};
   std::string declared_type = {}, encrypted_data_key = {};  // as in ReleaseInfo
   // Only in a migration: the release that has the content of the file, and those before it, oldest first.
@@ -59,15 +59,15 @@ struct ExportManifest {
 };
 
 // Whether a segment of the name begins with a dot.
-bool is_hidden_path(std::string_view name);
+bool is_hidden_path(std::string_view path);
 // Whether it is a file of an operating system: .DS_Store, __MACOSX/…, ._name, Thumbs.db, desktop.ini.
 bool is_system_file(std::string_view name);
 // Removes these files from a tree, except the ones in the manifest, and returns their names.
 std::vector<std::string> remove_system_files(std::vector<ZipEntry>& files, const ExportManifest& manifest);
 
-// prefix_manifest() returns the manifest for a larger tree that contains this tree in `directory`. The other function
+// prefix_manifest_paths() returns the manifest for a larger tree that contains this tree in `directory`. The other function
 // returns the manifest for the part of a tree in `directory`. Both adapt the place of the origin.
-ExportManifest prefix_manifest(std::string_view directory, ExportManifest manifest);
+ExportManifest prefix_manifest_paths(std::string_view directory, ExportManifest manifest);
 ExportManifest slice_manifest(std::string_view directory, const ExportManifest& manifest);
 
 // {"from": {"cluster_id": "…", "place": "dev/shop"},

@@ -48,8 +48,8 @@ TEST(ExportManifest, IsWrittenToAndReadFromAFolder) {
   const ExportManifest application_manifest{.origin = {"c", "dev/shop"}, .configs = {{"default/a", {Format::xml, false, 3}}}};
   const ExportManifest cluster_manifest{.origin = {"c", "dev/shop/default"}, .configs = {{"a", {Format::xml, false, 3}}}};
   EXPECT_EQ(slice_manifest("default", application_manifest), cluster_manifest);
-  EXPECT_EQ(prefix_manifest("default", cluster_manifest), application_manifest);
-  EXPECT_EQ(prefix_manifest("beijing", cluster_manifest).origin, ExportOrigin{}) << "there its revisions mean nothing";
+  EXPECT_EQ(prefix_manifest_paths("default", cluster_manifest), application_manifest);
+  EXPECT_EQ(prefix_manifest_paths("beijing", cluster_manifest).origin, ExportOrigin{}) << "there its revisions mean nothing";
 }
 
 TEST(ExportManifest, RecognisesFilesOfOperatingSystems) {

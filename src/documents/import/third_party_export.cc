@@ -51,7 +51,7 @@ std::string scalar_or_empty(const YAML::Node& node) {
 }
 
 std::optional<ExportManifest> read_nacos_metadata(const std::string& content) {
-  if (!check_format(Format::yaml, content)) return std::nullopt;  // limits the input of the parser below
+  if (!validate_syntax(Format::yaml, content)) return std::nullopt;  // limits the input of the parser below
   ExportManifest manifest;
   try {
     const YAML::Node metadata = YAML::Load(content)["metadata"];
@@ -209,7 +209,7 @@ bool extract_nacos_metadata(std::vector<ZipEntry>& files, ExportManifest& manife
 
 Format detect_nacos_format(const std::string& type, std::string_view name, std::string_view content) {
   const Format format = nacos_type_to_format(type, name), by_name = infer_enforced_format(name);
-  return format == Format::text && type != "html" && check_format(by_name, content) ? by_name : format;
+  return format == Format::text && type != "html" && validate_syntax(by_name, content) ? by_name : format;
 }
 
 bool is_encrypted_in_nacos(std::string_view data_id) {

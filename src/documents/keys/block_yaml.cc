@@ -35,7 +35,7 @@ std::string_view strip_comment(std::string_view text) {
 bool is_text_key(std::string_view key) {
   constexpr std::size_t kMaxWord = 5;  // length of "false"
   const char first = to_ascii_lower(key.front());
-  return (key.size() > kMaxWord && first >= 'a' && first <= 'z') || resolve_plain_scalar(key)->kind == TreeKind::text;
+  return (key.size() > kMaxWord && first >= 'a' && first <= 'z') || resolve_plain_scalar(key)->kind == TreeNodeKind::string;
 }
 
 class BlockYamlScanner {

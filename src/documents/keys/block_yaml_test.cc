@@ -99,7 +99,7 @@ TEST(BlockYaml, AgreesWithTheFullParserOrRejects) {
       indent = pick(3) == 0 ? 2 * pick(4) : pick(2) == 0 ? indent + 2 : indent;
       content += std::string(indent, ' ') + chunks[pick(chunks.size())] + (pick(20) == 0 ? "\r\n" : "\n");
     }
-    if (!check_format(Format::yaml, content)) continue;
+    if (!validate_syntax(Format::yaml, content)) continue;
     ++compared;
     const auto read = scan_block_keys(content);
     if (read == std::vector<std::string>{"needs a parser"}) continue;

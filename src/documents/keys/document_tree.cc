@@ -15,7 +15,7 @@ std::size_t bom_length(std::string_view content) {
 DocumentTree parse_document_tree(Format format, std::string_view content, const ScalarResolver& resolve_scalar) {
   content.remove_prefix(bom_length(content));
   DocumentTree tree{.documents = {}, .is_untyped = is_untyped_format(format)};
-  const auto add = [&](TreePtr root) {
+  const auto add = [&](TreeNodePtr root) {
     if (root) tree.documents.push_back(std::move(root));
   };
   if (format == Format::yaml) tree.documents = parse_yaml_trees(content, resolve_scalar);
@@ -24,9 +24,9 @@ DocumentTree parse_document_tree(Format format, std::string_view content, const 
   if (tree.is_untyped) {
     std::vector<std::size_t> offsets;
     std::span<const std::size_t> rest;
-    const std::vector<FlatKeys> documents = parse_untyped_documents(format, content, &offsets);
+    const std::vector<FlatKeyValues> documents = parse_untyped_documents(format, content, &offsets);
     rest = offsets;
-    for (const FlatKeys& keys : documents) {
+    for (const FlatKeyValues& keys : documents) {
       add(build_nested_tree(keys, rest.first(keys.size())));
       rest = rest.subspan(keys.size());
     }

@@ -15,9 +15,9 @@ void list_nodes(Format format, std::string_view content, const TreeNode& node, s
     const std::string_view rest = content.substr(node_offset(format, content, entry.position));
     return rest.substr(0, rest.find_first_of(" :=,\n]}"));
   };
-  for (const auto& [key, value] : node.items) {
+  for (const auto& [key, value] : node.children) {
     if (key) out.push_back(fmt::format("{}@{}", key->text, at(*key)));
-    if (value->kind == TreeKind::text || value->kind == TreeKind::value)
+    if (value->kind == TreeNodeKind::string || value->kind == TreeNodeKind::number_or_bool)
       out.push_back(fmt::format("={}@{}", value->text, at(*value)));
     list_nodes(format, content, *value, out);
   }
@@ -25,7 +25,7 @@ void list_nodes(Format format, std::string_view content, const TreeNode& node, s
 
 std::vector<std::string> describe_nodes(Format format, std::string_view content) {
   std::vector<std::string> out;
-  for (const TreePtr& root : parse_document_tree(format, content).documents)
+  for (const TreeNodePtr& root : parse_document_tree(format, content).documents)
     list_nodes(format, content, *root, out);
   return out;
 }
@@ -47,7 +47,7 @@ TEST(DocumentTree, NestsProperties) {
             (Nodes{"a@a.c[0", "c@a.c[0", "=x@a.c[0", "=y@a.c[1", "b@a.b", "=2@a.b"}));
   const DocumentTree tree = parse_document_tree(Format::properties, content);
   EXPECT_TRUE(tree.is_untyped);
-  EXPECT_EQ(node_offset(Format::properties, content, tree.documents[0]->items[0].second->items[1].first->position),
+  EXPECT_EQ(node_offset(Format::properties, content, tree.documents[0]->children[0].second->children[1].first->position),
             content.rfind("a.b"));
 }
 

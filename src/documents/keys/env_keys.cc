@@ -6,19 +6,19 @@
 
 namespace cc {
 
-KeyNames find_env_format_keys(std::span<const FlatDocumentRef> documents) {
+KeyNames collect_env_file_keys(std::span<const FlatDocumentRef> documents) {
   KeyNames found;
   if (std::ranges::count(documents, Format::env, &FlatDocumentRef::format) == 0) return found;
   std::set<std::string_view> seen;
   for (const auto& [format, document] : documents) {
-    for (const FlatKey& entry : document->keys)
+    for (const FlatKeyValue& entry : document->keys)
       if (seen.insert(entry.key).second && format == Format::env) found.insert(entry.key);
   }
   return found;
 }
 
-FlatKeys escape_placeholders(FlatKeys keys, const KeyNames& literal_keys) {
-  for (FlatKey& entry : keys) {
+FlatKeyValues escape_placeholders(FlatKeyValues keys, const KeyNames& literal_keys) {
+  for (FlatKeyValue& entry : keys) {
     if (!literal_keys.contains(entry.key)) continue;
     std::string escaped;
     for (std::string_view rest = entry.value; !rest.empty(); rest.remove_prefix(1)) {

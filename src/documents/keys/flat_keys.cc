@@ -22,7 +22,7 @@ std::string to_java_string(const TreeNode& node);
 // The result of Java's toString() for a list or a map that is used as a key.
 std::string items_to_java_string(const TreeNode& node) {
   std::string out;
-  for (const auto& [key, value] : node.items) {
+  for (const auto& [key, value] : node.children) {
     if (!out.empty()) out += ", ";
     if (key) out += to_java_string(*key) + "=";
     out += to_java_string(*value);
@@ -31,8 +31,8 @@ std::string items_to_java_string(const TreeNode& node) {
 }
 
 std::string to_java_string(const TreeNode& node) {
-  if (node.kind == TreeKind::map) return "{" + items_to_java_string(node) + "}";
-  if (node.kind == TreeKind::list) return "[" + items_to_java_string(node) + "]";
+  if (node.kind == TreeNodeKind::map) return "{" + items_to_java_string(node) + "}";
+  if (node.kind == TreeNodeKind::list) return "[" + items_to_java_string(node) + "]";
   return node.text;
 }
 
@@ -40,17 +40,17 @@ Error flattened_too_large_error() {
   return errors::FlatKeysTooLarge{.mebibytes = kMaxFlattenedBytes >> 20};
 }
 
-ValueType node_value_type(const TreeNode& node) {
-  if (node.kind == TreeKind::null) return ValueType::null;
-  if (node.kind == TreeKind::list) return ValueType::empty_list;
-  if (node.kind == TreeKind::map) return ValueType::empty_map;
-  if (node.kind == TreeKind::text) return ValueType::text;
-  if (node.text == "true" || node.text == "false") return ValueType::boolean;
+FlatValueType node_value_type(const TreeNode& node) {
+  if (node.kind == TreeNodeKind::null) return FlatValueType::null;
+  if (node.kind == TreeNodeKind::list) return FlatValueType::empty_list;
+  if (node.kind == TreeNodeKind::map) return FlatValueType::empty_map;
+  if (node.kind == TreeNodeKind::string) return FlatValueType::text;
+  if (node.text == "true" || node.text == "false") return FlatValueType::boolean;
   // Infinity, NaN, and numbers in other bases that are too long to be converted.
   const bool is_text =
       node.text.find_first_not_of("0123456789-.E") != std::string::npos ||
       (node.text.size() > 1 && !node.text.contains('.') && (node.text.starts_with('0') || node.text.starts_with("-0")));
-  return is_text ? ValueType::text : ValueType::number;
+  return is_text ? FlatValueType::text : FlatValueType::number;
 }
 
 // Flattens the documents of one config. The limit is for all of them together.
@@ -60,13 +60,13 @@ class Flattener {
   explicit Flattener(std::vector<VerbatimPaths>* paths) : paths_(paths) {}
 
   // `positions`, if not null, receives the TreeNode::position of each value.
-  Result<FlatKeys> flatten(const TreeNode& root, std::vector<std::size_t>* positions) {
+  Result<FlatKeyValues> flatten_config(const TreeNode& root, std::vector<std::size_t>* positions) {
     positions_ = positions;
     path_.clear();
     verbatim_path_.clear();
     if (paths_ != nullptr) paths_->emplace_back();
-    if (root.kind == TreeKind::map) {
-      if (paths_ != nullptr && !root.literal.empty()) empty_maps_.push_back({"(tag)", root.literal, ValueType::number});
+    if (root.kind == TreeNodeKind::map) {
+      if (paths_ != nullptr && !root.literal.empty()) empty_maps_.push_back({"(tag)", root.literal, FlatValueType::number});
       add_items(root);
     } else {
       verbatim_path_ = path_ = "document";
@@ -75,17 +75,17 @@ class Flattener {
     if (size_ > kMaxFlattenedBytes) return fail(flattened_too_large_error());
     return std::exchange(keys_, {});
   }
-  FlatKeys take_empty_maps() { return std::exchange(empty_maps_, {}); }
+  FlatKeyValues take_empty_maps() { return std::exchange(empty_maps_, {}); }
 
  private:
   void add_items(const TreeNode& node) {
     const std::size_t length = path_.size(), written_length = verbatim_path_.size();
     const bool is_top = path_.find_first_not_of(' ') == std::string::npos;
     std::size_t index = 0;
-    for (const auto& [key, value] : node.items) {
+    for (const auto& [key, value] : node.children) {
       if (size_ > kMaxFlattenedBytes) return;
       if (is_top) path_.clear();
-      if (node.kind == TreeKind::list) {
+      if (node.kind == TreeNodeKind::list) {
         path_ += fmt::format("[{}]", index++);
       } else {
         const std::string text = format_key_segment(*key);
@@ -93,42 +93,42 @@ class Flattener {
         path_ += text;
       }
       if (paths_ != nullptr) verbatim_path_ += key ? verbatim_name(*key) : fmt::format("[{}]", index - 1);
-      add(*value, key.get(), node.kind == TreeKind::list);
+      add(*value, key.get(), node.kind == TreeNodeKind::list);
       path_.resize(length);
       verbatim_path_.resize(written_length);
     }
   }
 
   std::string verbatim_name(const TreeNode& key) const {
-    const bool needs_quotes = key.kind == TreeKind::text && key.text.find_first_of(".[") != std::string::npos;
+    const bool needs_quotes = key.kind == TreeNodeKind::string && key.text.find_first_of(".[") != std::string::npos;
     const std::string& name = key.literal.empty() ? key.text : key.literal;
     return (verbatim_path_.empty() ? "" : ".") + (needs_quotes ? '"' + name + '"' : name);
   }
 
-  FlatKey make_entry(const TreeNode& node, bool is_collection) {
-    FlatKey flat{path_, node.text, node_value_type(node)};
+  FlatKeyValue make_entry(const TreeNode& node, bool is_collection) {
+    FlatKeyValue flat{path_, node.text, node_value_type(node)};
     if (paths_ == nullptr) return flat;
     size_ += verbatim_path_.size() + node.literal.size();
     if (verbatim_path_ != path_) paths_->back().insert_or_assign(path_, verbatim_path_);
     if (node.literal.empty()) return flat;
     flat.value = node.literal;
-    if (is_collection && node.items.empty()) flat.value += node.kind == TreeKind::list ? " []" : " {}";
-    if (flat.type != ValueType::boolean) flat.type = ValueType::number;
+    if (is_collection && node.children.empty()) flat.value += node.kind == TreeNodeKind::list ? " []" : " {}";
+    if (flat.type != FlatValueType::boolean) flat.type = FlatValueType::number;
     return flat;
   }
 
   void add(const TreeNode& node, const TreeNode* key, bool in_list) {
     // Also counts nodes without a key, so that repeated aliases reach the limit.
     size_ += path_.size() + node.text.size() + 1;
-    const bool is_collection = node.kind == TreeKind::map || node.kind == TreeKind::list;
-    if (is_collection && !node.items.empty()) {
+    const bool is_collection = node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::list;
+    if (is_collection && !node.children.empty()) {
       if (paths_ != nullptr && !node.literal.empty()) empty_maps_.push_back(make_entry(node, true));
       add_items(node);
-    } else if (node.kind != TreeKind::map || in_list) {
+    } else if (node.kind != TreeNodeKind::map || in_list) {
       keys_.push_back(make_entry(node, is_collection));
       // The parser puts a missing value at the next token.
       if (positions_ != nullptr)
-        positions_->push_back(node.kind == TreeKind::null && key != nullptr ? key->position : node.position);
+        positions_->push_back(node.kind == TreeNodeKind::null && key != nullptr ? key->position : node.position);
     } else {
       empty_maps_.push_back(make_entry(node, true));
     }
@@ -137,13 +137,13 @@ class Flattener {
   std::vector<VerbatimPaths>* const paths_;
   std::string path_, verbatim_path_;
   std::size_t size_ = 0;
-  FlatKeys keys_, empty_maps_;
+  FlatKeyValues keys_, empty_maps_;
   std::vector<std::size_t>* positions_ = nullptr;
 };
 
 // Of equal keys the last value is kept, at the position of the first. `lines`: empty, or one for each key.
 // `join_values`: all values are kept, as one text.
-void deduplicate_keys(FlatKeys& keys, std::vector<std::size_t>& lines, bool join_values = false) {
+void deduplicate_keys(FlatKeyValues& keys, std::vector<std::size_t>& lines, bool join_values = false) {
   std::vector<std::size_t> order(keys.size());
   std::iota(order.begin(), order.end(), 0);
   std::ranges::sort(order, {}, [&](std::size_t i) { return std::pair(std::string_view(keys[i].key), i); });
@@ -154,10 +154,10 @@ void deduplicate_keys(FlatKeys& keys, std::vector<std::size_t>& lines, bool join
       first = i;
       continue;
     }
-    FlatKey &earlier = keys[order[first]], &later = keys[order[i]];
+    FlatKeyValue &earlier = keys[order[first]], &later = keys[order[i]];
     if (join_values && earlier.value != later.value) {
       earlier.value += ", then " + later.value;
-      earlier.type = ValueType::text;
+      earlier.type = FlatValueType::text;
     } else {
       earlier.value = std::move(later.value);
       earlier.type = later.type;
@@ -192,17 +192,17 @@ bool is_directive(std::string_view key) {
          name.starts_with("spring.profiles.group.");
 }
 
-FlatDocument make_flat_document(FlatKeys keys, std::vector<std::size_t> lines, bool verbatim) {
+FlatDocument make_flat_document(FlatKeyValues keys, std::vector<std::size_t> lines, bool verbatim) {
   deduplicate_keys(keys, lines, verbatim);
-  FlatDocument document{.keys = std::move(keys), .lines = std::move(lines)};
+  FlatDocument document{.keys = std::move(keys), .line_numbers = std::move(lines)};
   std::vector<std::string> by_old_key;
   const auto add_expressions = [](std::vector<std::string>& expressions, std::string_view list) {
     if (trim(list).empty()) return;
     for (const std::string_view expression : split(list, ','))
       expressions.emplace_back(trim(expression));
   };
-  for (const FlatKey& entry : document.keys) {
-    if (is_directive(entry.key)) document.directives.push_back(entry);
+  for (const FlatKeyValue& entry : document.keys) {
+    if (is_directive(entry.key)) document.import_directives.push_back(entry);
     if (is_legacy_profile_key(entry.key)) add_expressions(by_old_key, entry.value);
     if (!entry.key.starts_with(kActivatePrefix)) continue;
     const std::string name = to_spring_binding_name(std::string_view(entry.key).substr(kActivatePrefix.size()));
@@ -284,8 +284,8 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
   std::vector<std::size_t>* const positions_out = with_positions ? &positions : nullptr;
   if (is_untyped_format(format)) {
     std::size_t size = 0, first = 0;
-    for (FlatKeys& keys : parse_untyped_documents(format, content, positions_out)) {
-      for (const FlatKey& entry : keys)
+    for (FlatKeyValues& keys : parse_untyped_documents(format, content, positions_out)) {
+      for (const FlatKeyValue& entry : keys)
         size += entry.key.size() + entry.value.size();
       if (size > kMaxFlattenedBytes) return fail(flattened_too_large_error());
       const auto key_positions = std::span(positions).subspan(first, with_positions ? keys.size() : 0);
@@ -294,14 +294,14 @@ Result<FlatDocuments> flatten_documents(Format format, std::string_view content,
     }
     return documents;
   }
-  std::vector<TreePtr> trees;
+  std::vector<TreeNodePtr> trees;
   if (format == Format::yaml) trees = parse_yaml_trees(content);
   if (format == Format::json) trees.push_back(parse_json_tree(content, with_positions));
   if (format == Format::toml) trees.push_back(parse_toml_tree(content));
   Flattener flattener(paths);
-  for (const TreePtr& tree : trees) {
-    if (!tree || tree->kind == TreeKind::null) continue;
-    TRY(FlatKeys keys, flattener.flatten(*tree, positions_out));
+  for (const TreeNodePtr& tree : trees) {
+    if (!tree || tree->kind == TreeNodeKind::null) continue;
+    TRY(FlatKeyValues keys, flattener.flatten_config(*tree, positions_out));
     documents.push_back(make_flat_document(std::move(keys), std::exchange(positions, {}), paths != nullptr));
     documents.back().empty_maps = flattener.take_empty_maps();
   }
@@ -315,7 +315,7 @@ Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view c
   for (std::size_t at = content.find('\n'); at != std::string_view::npos; at = content.find('\n', at + 1))
     starts.push_back(at + 1);
   for (FlatDocument& document : documents) {
-    for (std::size_t& position : document.lines) {
+    for (std::size_t& position : document.line_numbers) {
       position = format == Format::toml
                   ? std::max<std::size_t>(position >> 32, 1)
                   : static_cast<std::size_t>(std::ranges::upper_bound(starts, position) - starts.begin());
@@ -327,15 +327,15 @@ Result<FlatDocuments> flatten_and_number_lines(Format format, std::string_view c
 }  // namespace
 
 std::string format_key_segment(const TreeNode& key) {
-  if (key.kind == TreeKind::text) return key.text;
-  return "[" + (key.kind == TreeKind::null ? std::string("null") : to_java_string(key)) + "]";
+  if (key.kind == TreeNodeKind::string) return key.text;
+  return "[" + (key.kind == TreeNodeKind::null ? std::string("null") : to_java_string(key)) + "]";
 }
 
-Result<FlatDocuments> flatten(Format format, std::string_view content) {
+Result<FlatDocuments> flatten_config(Format format, std::string_view content) {
   return flatten_documents(format, content, false, nullptr);
 }
 
-Result<FlatDocuments> flatten_with_lines(Format format, std::string_view content) {
+Result<FlatDocuments> flatten_config_with_lines(Format format, std::string_view content) {
   return flatten_and_number_lines(format, content, nullptr);
 }
 
@@ -367,15 +367,15 @@ bool matches_profiles(const FlatDocument& document, std::span<const std::string>
          });
 }
 
-bool should_merge(const FlatDocument& document, std::span<const std::string> profiles) {
+bool should_merge_document(const FlatDocument& document, std::span<const std::string> profiles) {
   return document.has_legacy_profile_key || matches_profiles(document, profiles);
 }
 
-void merge_keys(FlatKeys& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
+void merge_keys(FlatKeyValues& keys, std::span<const FlatDocument> documents, std::span<const std::string> profiles) {
   const bool is_first = keys.empty();
   std::size_t merged = 0;
   for (const FlatDocument& document : documents) {
-    if (!should_merge(document, profiles)) continue;
+    if (!should_merge_document(document, profiles)) continue;
     keys.insert(keys.end(), document.keys.begin(), document.keys.end());
     ++merged;
   }

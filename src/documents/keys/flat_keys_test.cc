@@ -16,9 +16,9 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-FlatKeys flattened_keys(Format format, std::string_view content) {
-  const auto documents = flatten(format, content).value();
-  return documents.empty() ? FlatKeys{} : documents.front().keys;
+FlatKeyValues flattened_keys(Format format, std::string_view content) {
+  const auto documents = flatten_config(format, content).value();
+  return documents.empty() ? FlatKeyValues{} : documents.front().keys;
 }
 
 std::string flattened_value(std::string_view yaml_value) {
@@ -27,10 +27,10 @@ std::string flattened_value(std::string_view yaml_value) {
 
 std::vector<std::string> keys_with_lines(Format format, std::string_view content) {
   std::vector<std::string> found;
-  const FlatDocuments documents = flatten_with_lines(format, content).value();
+  const FlatDocuments documents = flatten_config_with_lines(format, content).value();
   for (const FlatDocument& document : documents) {
     for (std::size_t i = 0; i < document.keys.size(); ++i)
-      found.push_back(document.keys[i].key + ":" + std::to_string(document.lines.at(i)));
+      found.push_back(document.keys[i].key + ":" + std::to_string(document.line_numbers.at(i)));
   }
   return found;
 }
@@ -58,13 +58,13 @@ TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
     if (entry.get_object().contains("ours")) continue;  // the reason for a different result
     const std::string content(entry.at("content").as_string());
     const Format format = parse_format(entry.at("format").as_string()).value();
-    // Spring Boot accepts more than check_format(): common parsers disagree on such content, or reject it.
-    if (!check_format(format, content)) {
+    // Spring Boot accepts more than validate_syntax(): common parsers disagree on such content, or reject it.
+    if (!validate_syntax(format, content)) {
       ++refused;
       continue;
     }
     boost::json::array documents;
-    for (const FlatDocument& document : flatten(format, content).value()) {
+    for (const FlatDocument& document : flatten_config(format, content).value()) {
       boost::json::object keys;
       for (const auto& [key, value, type] : document.keys)
         keys.emplace(key, value);
@@ -76,7 +76,7 @@ TEST(FlatKeysTest, MatchThoseOfSpringBoot) {
 }
 
 TEST(FlatKeysTest, KeepTheOrderOfTheDocument) {
-  const FlatKeys expected{{"z", "1"}, {"b.y", "2"}, {"b.a[0]", "x"}, {"b.a[1].c", "3"}, {"a", ""}};
+  const FlatKeyValues expected{{"z", "1"}, {"b.y", "2"}, {"b.a[0]", "x"}, {"b.a[1].c", "3"}, {"a", ""}};
   EXPECT_EQ(flattened_keys(Format::yaml, "z: 1\nb:\n  y: 2\n  a: [x, {c: 3}]\na: []\n"), expected);
   EXPECT_EQ(flattened_keys(Format::json, R"({"z":1,"b":{"y":2,"a":["x",{"c":3}]},"a":[]})"), expected);
   EXPECT_EQ(flattened_keys(Format::toml, "z = 1\nb.y = 2\nb.a = ['x', {c = 3}]\na = []\n"), expected);
@@ -93,28 +93,28 @@ TEST(FlatKeysTest, FormatNumbersLikeJava) {
   EXPECT_EQ(flattened_value("12:30:45"), "45045");
   EXPECT_EQ(flattened_value("2026-12-18"), "2026-12-18");
   EXPECT_EQ(flattened_keys(Format::toml, "a = 1e3\nb = 2026-12-18T10:11:12Z\nc = 0x1F\n"),
-            (FlatKeys{{"a", "1000.0"}, {"b", "2026-12-18T10:11:12Z"}, {"c", "31"}}));
+            (FlatKeyValues{{"a", "1000.0"}, {"b", "2026-12-18T10:11:12Z"}, {"c", "31"}}));
   EXPECT_EQ(flattened_keys(Format::json, "{\"a\":1e3,\"b\":12345678901234567890,\"c\":null,\"d\":true}"),
-            (FlatKeys{{"a", "1000.0"}, {"b", "12345678901234567890"}, {"c", ""}, {"d", "true"}}));
+            (FlatKeyValues{{"a", "1000.0"}, {"b", "12345678901234567890"}, {"c", ""}, {"d", "true"}}));
 }
 
 TEST(FlatKeysTest, OmitAnEmptyMapButKeepItsPositionInAList) {
-  EXPECT_EQ(flattened_keys(Format::yaml, "m: {}\nl: [x, {}, y]\n"), (FlatKeys{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
+  EXPECT_EQ(flattened_keys(Format::yaml, "m: {}\nl: [x, {}, y]\n"), (FlatKeyValues{{"l[0]", "x"}, {"l[1]", ""}, {"l[2]", "y"}}));
 }
 
 TEST(FlatKeysTest, ContainBlockTextsAfterAnAnchorOrATag) {
   EXPECT_EQ(flattened_keys(Format::yaml, "l:\n- &a |\n  make\n   it\n- !!str |-\n  - &b |\n  x\n- *a\n"),
-            (FlatKeys{{"l[0]", "make\n it\n"}, {"l[1]", "- &b |\nx"}, {"l[2]", "make\n it\n"}}));
+            (FlatKeyValues{{"l[0]", "make\n it\n"}, {"l[1]", "- &b |\nx"}, {"l[2]", "make\n it\n"}}));
 }
 
 TEST(FlatKeysTest, ReadPropertiesAsUtf8WithEscapes) {
   EXPECT_EQ(flattened_keys(Format::properties, "a=你好\nb=\\u4f60\\ud83d\\ude00\nc\\:d = x \ne=1\\\n   2\n"),
-            (FlatKeys{{"a", "你好"}, {"b", "你😀"}, {"c:d", "x "}, {"e", "12"}}));
+            (FlatKeyValues{{"a", "你好"}, {"b", "你😀"}, {"c:d", "x "}, {"e", "12"}}));
 }
 
 TEST(FlatKeysTest, AreEmptyForTextAndXml) {
-  EXPECT_THAT(flatten(Format::text, "a=1").value(), IsEmpty());
-  EXPECT_THAT(flatten(Format::xml, "<a/>").value(), IsEmpty());
+  EXPECT_THAT(flatten_config(Format::text, "a=1").value(), IsEmpty());
+  EXPECT_THAT(flatten_config(Format::xml, "<a/>").value(), IsEmpty());
   EXPECT_FALSE(can_flatten(Format::xml));
 }
 
@@ -123,7 +123,7 @@ TEST(FlatKeysTest, RejectDocumentsThatWouldExhaustTheMemory) {
   for (int i = 0; i < 1000; ++i)
     json += ",\"k" + std::to_string(i) + "\":1";
   json += "}}";
-  const auto flat = flatten(Format::json, json);
+  const auto flat = flatten_config(Format::json, json);
   ASSERT_FALSE(flat);
   EXPECT_EQ(flat.error().code, Code::exhausted);
 }
@@ -135,10 +135,10 @@ TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
   for (int i = 1; i < 20'000; ++i)
     items += ",1";
   const std::string yaml = key + ": [" + items + "]\n", properties = key + "[]=" + items + "\n";
-  EXPECT_TRUE(flatten(Format::yaml, yaml));
-  EXPECT_TRUE(flatten(Format::properties, properties));
-  for (const auto& flat : {flatten(Format::yaml, yaml + "---\n" + yaml),
-                           flatten(Format::properties, properties + "#---\n" + properties)}) {
+  EXPECT_TRUE(flatten_config(Format::yaml, yaml));
+  EXPECT_TRUE(flatten_config(Format::properties, properties));
+  for (const auto& flat : {flatten_config(Format::yaml, yaml + "---\n" + yaml),
+                           flatten_config(Format::properties, properties + "#---\n" + properties)}) {
     ASSERT_FALSE(flat);
     EXPECT_EQ(flat.error().code, Code::exhausted);
   }
@@ -146,7 +146,7 @@ TEST(FlatKeysTest, HaveOneLimitForAllDocuments) {
 
 // All keys of this list would have 250 GB.
 TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
-  const auto flat = flatten(Format::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
+  const auto flat = flatten_config(Format::properties, std::string(500'000, 'k') + "[]=" + std::string(500'000, ','));
   ASSERT_FALSE(flat);
   EXPECT_EQ(flat.error().code, Code::exhausted);
 }
@@ -154,7 +154,7 @@ TEST(FlatKeysTest, StopExpandingAListOfPropertiesAtTheLimit) {
 TEST(FlatKeysTest, SelectDocumentsByProfile) {
   const auto holds = [](std::string_view expression, std::vector<std::string> profiles) {
     const auto documents =
-        flatten(Format::yaml, "spring.config.activate.on-profile: \"" + std::string(expression) + "\"\n").value();
+        flatten_config(Format::yaml, "spring.config.activate.on-profile: \"" + std::string(expression) + "\"\n").value();
     return matches_profiles(documents.at(0), profiles);
   };
   EXPECT_TRUE(holds("dev", {"dev"}));
@@ -171,18 +171,18 @@ TEST(FlatKeysTest, SelectDocumentsByProfile) {
 }
 
 TEST(FlatKeysTest, KeepTheFirstPositionAndTheLastValueWhenMerged) {
-  const auto documents = flatten(Format::yaml,
+  const auto documents = flatten_config(Format::yaml,
                                  "a: 1\nb: 1\n---\nspring.config.activate.on-profile: dev\nb: 2\n---\n"
                                  "c: 3\na: 3\n---\nspring.config.activate.on-cloud-platform: kubernetes\nc: 4\n")
                              .value();
   ASSERT_EQ(documents.size(), 4U);
   const std::vector<std::string> none{"default"}, dev{"dev"};
-  FlatKeys keys;
+  FlatKeyValues keys;
   merge_keys(keys, documents, none);
-  EXPECT_THAT(keys, ElementsAre(FlatKey{"a", "3"}, FlatKey{"b", "1"}, FlatKey{"c", "3"}));
+  EXPECT_THAT(keys, ElementsAre(FlatKeyValue{"a", "3"}, FlatKeyValue{"b", "1"}, FlatKeyValue{"c", "3"}));
   merge_keys(keys, documents, dev);
-  EXPECT_THAT(keys, ElementsAre(FlatKey{"a", "3"}, FlatKey{"b", "2"}, FlatKey{"c", "3"},
-                                FlatKey{"spring.config.activate.on-profile", "dev"}));
+  EXPECT_THAT(keys, ElementsAre(FlatKeyValue{"a", "3"}, FlatKeyValue{"b", "2"}, FlatKeyValue{"c", "3"},
+                                FlatKeyValue{"spring.config.activate.on-profile", "dev"}));
 }
 
 }  // namespace

@@ -18,31 +18,31 @@ class JsonTreeBuilder {
   using Text = boost::json::string_view;
   using Error = boost::json::error_code;
 
-  TreePtr root;
+  TreeNodePtr root;
   std::string_view content;  // if set, nodes get their positions
 
   bool on_document_begin(Error&) { return true; }
   bool on_document_end(Error&) { return true; }
-  bool on_object_begin(Error&) { return begin(TreeKind::map); }
+  bool on_object_begin(Error&) { return begin(TreeNodeKind::map); }
   bool on_object_end(std::size_t, Error&) { return end(); }
-  bool on_array_begin(Error&) { return begin(TreeKind::list); }
+  bool on_array_begin(Error&) { return begin(TreeNodeKind::list); }
   bool on_array_end(std::size_t, Error&) { return end(); }
   bool on_key_part(Text part, std::size_t, Error&) { return append(part); }
   bool on_key(Text part, std::size_t, Error&) {
     append(part);
-    open_.back().key = make_text_node(std::exchange(text_, {}), consume_token());
+    open_.back().key = make_string_node(std::exchange(text_, {}), consume_token());
     return true;
   }
   bool on_string_part(Text part, std::size_t, Error&) { return append(part); }
   bool on_string(Text part, std::size_t, Error&) {
     append(part);
-    return add(make_text_node(std::exchange(text_, {}), consume_token()));
+    return add(make_string_node(std::exchange(text_, {}), consume_token()));
   }
   bool on_number_part(Text part, Error&) { return append(part); }
   bool on_int64(std::int64_t, Text part, Error&) { return on_number(part); }
   bool on_uint64(std::uint64_t, Text part, Error&) { return on_number(part); }
   bool on_double(double, Text part, Error&) { return on_number(part); }
-  bool on_bool(bool value, Error&) { return add(make_value_node(value ? "true" : "false", consume_token())); }
+  bool on_bool(bool value, Error&) { return add(make_number_or_bool_node(value ? "true" : "false", consume_token())); }
   bool on_null(Error&) { return add(make_null_node(consume_token())); }
   bool on_comment_part(Text, Error&) { return true; }
   bool on_comment(Text, Error&) { return true; }
@@ -50,7 +50,7 @@ class JsonTreeBuilder {
  private:
   struct OpenCollection {
     TreeNode node;
-    TreePtr key{};
+    TreeNodePtr key{};
   };
 
   // The parser reports tokens in the order of the text, but without positions.
@@ -68,7 +68,7 @@ class JsonTreeBuilder {
     append(part);
     return add(resolve_plain_scalar(std::exchange(text_, {}), consume_token()));
   }
-  bool begin(TreeKind kind) {
+  bool begin(TreeNodeKind kind) {
     open_.push_back({.node = {.kind = kind, .position = consume_token()}});
     return true;
   }
@@ -78,11 +78,11 @@ class JsonTreeBuilder {
     consume_token();
     return add(std::make_shared<const TreeNode>(std::move(closed)));
   }
-  bool add(TreePtr node) {
+  bool add(TreeNodePtr node) {
     if (open_.empty()) {
       root = std::move(node);
     } else {
-      open_.back().node.items.emplace_back(std::exchange(open_.back().key, nullptr), std::move(node));
+      open_.back().node.children.emplace_back(std::exchange(open_.back().key, nullptr), std::move(node));
     }
     return true;
   }
@@ -94,7 +94,7 @@ class JsonTreeBuilder {
 
 }  // namespace
 
-TreePtr parse_json_tree(std::string_view content, bool with_positions) {
+TreeNodePtr parse_json_tree(std::string_view content, bool with_positions) {
   boost::json::parse_options options;
   options.max_depth = SIZE_MAX;
   boost::json::basic_parser<JsonTreeBuilder> parser(options);

@@ -47,7 +47,7 @@ KeyPatterns::KeyPatterns(std::span<const std::string> patterns) {
   }
 }
 
-std::optional<bool> KeyPatterns::last_match(std::string_view key) const {
+std::optional<bool> KeyPatterns::last_match_verdict(std::string_view key) const {
   if (patterns_.empty()) return std::nullopt;
   const std::string text = normalize_key(key);
   for (auto it = patterns_.rbegin(); it != patterns_.rend(); ++it) {
@@ -59,21 +59,21 @@ std::optional<bool> KeyPatterns::last_match(std::string_view key) const {
 }
 
 bool KeyPatterns::matches(std::string_view key) const {
-  return last_match(key).value_or(false);
+  return last_match_verdict(key).value_or(false);
 }
 
-std::optional<bool> KeyPatterns::evaluate(std::string_view key) const {
+std::optional<bool> KeyPatterns::match_verdict(std::string_view key) const {
   std::optional<bool> list_match;
-  for (const std::size_t at : find_list_indexes(key)) {
-    if (const auto match = last_match(key.substr(0, at))) list_match = match;
+  for (const std::size_t at : find_list_index_offsets(key)) {
+    if (const auto match = last_match_verdict(key.substr(0, at))) list_match = match;
     if (list_match == true) return true;
   }
-  const auto key_match = last_match(key);
+  const auto key_match = last_match_verdict(key);
   return key_match ? key_match : list_match;
 }
 
 bool KeyPatterns::matches_key_or_list(std::string_view key) const {
-  return evaluate(key).value_or(false);
+  return match_verdict(key).value_or(false);
 }
 
 Result<> validate_key_patterns(std::span<const std::string> patterns) {
@@ -90,7 +90,7 @@ Result<> validate_key_patterns(std::span<const std::string> patterns) {
   return {};
 }
 
-std::size_t find_list_index(std::string_view key, std::size_t start) noexcept {
+std::size_t find_list_index_offset(std::string_view key, std::size_t start) noexcept {
   for (std::size_t at = key.find('[', start); at != std::string_view::npos; at = key.find('[', at + 1)) {
     const std::size_t end = key.find_first_not_of("0123456789", at + 1);
     if (end != std::string_view::npos && end > at + 1 && key[end] == ']') return at;
@@ -100,17 +100,17 @@ std::size_t find_list_index(std::string_view key, std::size_t start) noexcept {
 
 std::string strip_list_indexes(std::string_view key) {
   std::string out;
-  for (std::size_t at = 0; (at = find_list_index(key)) != std::string_view::npos;) {
+  for (std::size_t at = 0; (at = find_list_index_offset(key)) != std::string_view::npos;) {
     out += key.substr(0, at);
     key.remove_prefix(key.find(']', at) + 1);
   }
   return out.append(key);
 }
 
-std::vector<std::size_t> find_list_indexes(std::string_view key) {
+std::vector<std::size_t> find_list_index_offsets(std::string_view key) {
   std::vector<std::size_t> found;
-  for (std::size_t at = find_list_index(key); at != std::string_view::npos && found.size() < kMaxListIndexes;
-       at = find_list_index(key, at + 1))
+  for (std::size_t at = find_list_index_offset(key); at != std::string_view::npos && found.size() < kMaxListIndexesPerKey;
+       at = find_list_index_offset(key, at + 1))
     found.push_back(at);
   return found;
 }

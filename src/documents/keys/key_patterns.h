@@ -24,14 +24,14 @@ class KeyPatterns {
   // Whether the key or a list that contains it is selected: "hosts" selects "hosts[0]".
   bool matches_key_or_list(std::string_view key) const;
   // The same, but nullopt if no pattern matches.
-  std::optional<bool> evaluate(std::string_view key) const;
+  std::optional<bool> match_verdict(std::string_view key) const;
 
  private:
   struct Pattern {
     std::string text;
     bool is_negated = false;
   };
-  std::optional<bool> last_match(std::string_view key) const;
+  std::optional<bool> last_match_verdict(std::string_view key) const;
 
   std::vector<Pattern> patterns_;
 };
@@ -40,11 +40,11 @@ class KeyPatterns {
 Result<> validate_key_patterns(std::span<const std::string> patterns);
 
 // The position of the first list index in a key, at or after `start`: 5 in "hosts[0].name"; npos if there is none.
-std::size_t find_list_index(std::string_view key, std::size_t start = 0) noexcept;
+std::size_t find_list_index_offset(std::string_view key, std::size_t start = 0) noexcept;
 // The positions of the first list indexes: {5, 8} in "hosts[0][1].name". At most ten, because callers copy the text
 // before each of them; the others belong to the last list.
-constexpr std::size_t kMaxListIndexes = 10;
-std::vector<std::size_t> find_list_indexes(std::string_view key);
+constexpr std::size_t kMaxListIndexesPerKey = 10;
+std::vector<std::size_t> find_list_index_offsets(std::string_view key);
 // "hosts.name" for "hosts[0].name".
 std::string strip_list_indexes(std::string_view key);
 

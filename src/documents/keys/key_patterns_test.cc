@@ -41,9 +41,9 @@ TEST(PropertyPatterns, SelectAListWithItsItems) {
   EXPECT_TRUE(hosts.matches_key_or_list("redis.hosts[0]"));
   EXPECT_TRUE(hosts.matches_key_or_list("hosts[3].port"));
   EXPECT_FALSE(hosts.matches_key_or_list("hosts.port"));
-  EXPECT_EQ(find_list_index("a[x][12].b"), 4u);
-  EXPECT_EQ(find_list_index("a[]b[1"), std::string_view::npos);
-  EXPECT_EQ(find_list_indexes("hosts[0][1].name"), (std::vector<std::size_t>{5, 8}));
+  EXPECT_EQ(find_list_index_offset("a[x][12].b"), 4u);
+  EXPECT_EQ(find_list_index_offset("a[]b[1"), std::string_view::npos);
+  EXPECT_EQ(find_list_index_offsets("hosts[0][1].name"), (std::vector<std::size_t>{5, 8}));
 }
 
 TEST(PropertyPatterns, RejectInvalidPatterns) {
@@ -59,9 +59,9 @@ TEST(PropertyPatterns, RejectInvalidPatterns) {
 
 TEST(PropertyPatterns, DecideOnlyAboutKeysThatTheyMatch) {
   const KeyPatterns keys = patterns({"*.region", "!mirrors"});
-  EXPECT_EQ(keys.evaluate("s3.region"), std::optional(true));
-  EXPECT_EQ(keys.evaluate("mirrors[0]"), std::optional(false));
-  EXPECT_FALSE(keys.evaluate("pool").has_value());
+  EXPECT_EQ(keys.match_verdict("s3.region"), std::optional(true));
+  EXPECT_EQ(keys.match_verdict("mirrors[0]"), std::optional(false));
+  EXPECT_FALSE(keys.match_verdict("pool").has_value());
 }
 
 }  // namespace

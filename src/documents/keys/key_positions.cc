@@ -81,7 +81,7 @@ class YamlKeyHandler : public YAML::EventHandler {
     if (inside_key_ != 0) return;
     if (!path_.at_key()) return path_.value(line_number(mark));
     const std::string text = restore_scalar_text(parsed_text);
-    const bool is_text = tag != "?" || resolve_plain_scalar(text)->kind == TreeKind::text;
+    const bool is_text = tag != "?" || resolve_plain_scalar(text)->kind == TreeNodeKind::string;
     path_.key(is_text ? text : "[" + text + "]", line_number(mark));
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
@@ -176,10 +176,10 @@ void for_each_toml_key(const toml::node& node, KeyPathTracker& path) {
 void for_each_property(Format format, std::string_view content, const KeyVisitor& visit) {
   std::vector<std::size_t> offsets;
   LineCounter lines(content);
-  const std::vector<FlatKeys> documents = parse_untyped_documents(format, content, &offsets);
+  const std::vector<FlatKeyValues> documents = parse_untyped_documents(format, content, &offsets);
   auto offset = offsets.begin();
-  for (const FlatKeys& keys : documents) {
-    for (const FlatKey& entry : keys)
+  for (const FlatKeyValues& keys : documents) {
+    for (const FlatKeyValue& entry : keys)
       visit({.path = entry.key, .line = lines.line_at(*offset++)});
   }
 }

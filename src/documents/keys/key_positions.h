@@ -18,7 +18,7 @@ struct KeyPosition {
 };
 
 // Calls `visit` for each key and each item of a list, in the order of the document. The contents of an alias are not
-// repeated. Makes no calls for text and xml. requires: `content` passes check_format()
+// repeated. Makes no calls for text and xml. requires: `content` passes validate_syntax()
 void for_each_key(Format format, std::string_view content, const std::function<void(const KeyPosition&)>& visit);
 
 }  // namespace cc

@@ -53,7 +53,7 @@ class PlaceholderResolver {
   }
 
   // A placeholder that refers to its own key is kept.
-  std::string resolve_value(const FlatKey& entry) {
+  std::string resolve_value(const FlatKeyValue& entry) {
     resolving_.push_back(entry.key);
     std::string value = resolve(entry.value);
     resolving_.pop_back();
@@ -93,7 +93,7 @@ class PlaceholderResolver {
   }
 
   std::optional<std::string> find(std::string_view name) {
-    const FlatKey* const entry = find_key_(name);
+    const FlatKeyValue* const entry = find_key_(name);
     if (entry == nullptr || std::ranges::find(resolving_, entry->key) != resolving_.end()) return std::nullopt;
     return resolve_value(*entry);
   }
@@ -104,9 +104,9 @@ class PlaceholderResolver {
   std::size_t size_ = 0;
 };
 
-KeyLookup make_key_lookup(const FlatKeys& keys) {
-  std::map<std::string_view, const FlatKey*> by_name;
-  for (const FlatKey& entry : keys)
+KeyLookup make_key_lookup(const FlatKeyValues& keys) {
+  std::map<std::string_view, const FlatKeyValue*> by_name;
+  for (const FlatKeyValue& entry : keys)
     by_name.emplace(entry.key, &entry);
   return [by_name = std::move(by_name)](std::string_view key) {
     const auto it = by_name.find(key);
@@ -152,7 +152,7 @@ std::vector<KeyPart> split_key_parts(std::string_view key) {
 }
 
 // Returns false, and changes nothing, if the key conflicts with an existing one.
-bool try_insert_nested(NestedNode& root, const FlatKey& entry, std::uint64_t position) {
+bool try_insert_nested(NestedNode& root, const FlatKeyValue& entry, std::uint64_t position) {
   const std::vector<KeyPart> parts = split_key_parts(entry.key);
   if (parts.empty() || parts.size() > kMaxLevels) return false;
   NestedNode* node = &root;
@@ -176,30 +176,30 @@ bool try_insert_nested(NestedNode& root, const FlatKey& entry, std::uint64_t pos
     node->position = position;
   }
   node->value = entry.value;
-  node->is_text = entry.type == ValueType::text;
+  node->is_text = entry.type == FlatValueType::text;
   return true;
 }
 
-void add_nested(NestedNode& root, const FlatKey& entry, std::uint64_t position = 0) {
+void add_nested(NestedNode& root, const FlatKeyValue& entry, std::uint64_t position = 0) {
   if (try_insert_nested(root, entry, position)) return;
   NestedNode& child = *root.items.emplace_back(entry.key, std::make_unique<NestedNode>()).second;
   child.value = entry.value;
-  child.is_text = entry.type == ValueType::text;
+  child.is_text = entry.type == FlatValueType::text;
   child.position = position;
 }
 
-NestedNode nest_keys(const FlatKeys& keys) {
+NestedNode nest_keys(const FlatKeyValues& keys) {
   NestedNode root;
-  for (const FlatKey& entry : keys)
+  for (const FlatKeyValue& entry : keys)
     add_nested(root, entry);
   return root;
 }
 
-TreePtr nested_to_tree(const NestedNode& node) {
-  if (node.value) return make_text_node(std::string(*node.value), node.position);
-  TreeNode out{.kind = node.is_list ? TreeKind::list : TreeKind::map, .position = node.position};
+TreeNodePtr nested_to_tree(const NestedNode& node) {
+  if (node.value) return make_string_node(std::string(*node.value), node.position);
+  TreeNode out{.kind = node.is_list ? TreeNodeKind::list : TreeNodeKind::map, .position = node.position};
   for (const auto& [name, item] : node.items)
-    out.items.emplace_back(node.is_list ? nullptr : make_text_node(name, item->position), nested_to_tree(*item));
+    out.children.emplace_back(node.is_list ? nullptr : make_string_node(name, item->position), nested_to_tree(*item));
   return std::make_shared<const TreeNode>(std::move(out));
 }
 
@@ -237,15 +237,15 @@ void append_yaml(std::string& out, const NestedNode& node, std::size_t depth) {
 
 }  // namespace
 
-Result<FlatKeys> resolve_placeholders(const FlatKeys& keys) {
+Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys) {
   return resolve_placeholders(keys, make_key_lookup(keys));
 }
 
-Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const KeyLookup& lookup) {
+Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys, const KeyLookup& lookup) {
   PlaceholderResolver resolver(lookup, kMaxFlattenedBytes);
-  FlatKeys out;
+  FlatKeyValues out;
   out.reserve(keys.size());
-  for (const FlatKey& entry : keys) {
+  for (const FlatKeyValue& entry : keys) {
     out.push_back({entry.key, resolver.resolve_value(entry), entry.type});
     if (resolver.is_too_large()) {
       return fail(errors::ResolvedValuesTooLarge{.mebibytes = kMaxFlattenedBytes >> 20});
@@ -261,11 +261,11 @@ Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLo
   return fail(errors::ResolvedTextTooLarge{.limit = format_size(max_bytes)});
 }
 
-Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeys& keys) {
+Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeyValues& keys) {
   return resolve_text_placeholders(text, make_key_lookup(keys));
 }
 
-TreePtr build_nested_tree(const FlatKeys& keys, std::span<const std::size_t> offsets) {
+TreeNodePtr build_nested_tree(const FlatKeyValues& keys, std::span<const std::size_t> offsets) {
   std::unordered_map<std::string_view, std::size_t> last;
   for (std::size_t i = 0; i < keys.size(); ++i)
     last[keys[i].key] = i;
@@ -277,23 +277,23 @@ TreePtr build_nested_tree(const FlatKeys& keys, std::span<const std::size_t> off
 }
 
 bool is_number_or_boolean(std::string_view text) {
-  const TreePtr node = resolve_plain_scalar(text);
+  const TreeNodePtr node = resolve_plain_scalar(text);
   // Infinity, NaN, and numbers in other bases that are too long to be converted.
   const std::string_view digits = text.substr(text.starts_with('-') ? 1 : 0);
   const bool is_other = text.ends_with('y') || text == "NaN" || text.starts_with('+') ||
                         (digits.size() > 1 && digits[0] == '0' && digits[1] != '.');
-  return node->kind == TreeKind::value && node->text == text && !is_other;
+  return node->kind == TreeNodeKind::number_or_bool && node->text == text && !is_other;
 }
 
 std::string format_yaml_string(std::string_view text) {
   constexpr std::string_view kSafe = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./";
   const bool is_plain = !text.empty() && text.find_first_not_of(kSafe) == std::string_view::npos &&
                         ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') && !equals_ignore_case(text, "y") &&
-                        !equals_ignore_case(text, "n") && resolve_plain_scalar(text)->kind == TreeKind::text;
+                        !equals_ignore_case(text, "n") && resolve_plain_scalar(text)->kind == TreeNodeKind::string;
   return is_plain ? std::string(text) : boost::json::serialize(boost::json::value(text));
 }
 
-std::string to_flat_json(const FlatKeys& keys) {
+std::string to_flat_json(const FlatKeyValues& keys) {
   std::string out = "{";
   for (const auto& [key, value, type] : keys) {
     if (out.size() > 1) out += ',';
@@ -303,13 +303,13 @@ std::string to_flat_json(const FlatKeys& keys) {
   return out += '}';
 }
 
-std::string to_nested_json(const FlatKeys& keys) {
+std::string to_nested_json(const FlatKeyValues& keys) {
   std::string out;
   append_json(out, nest_keys(keys));
   return out;
 }
 
-std::string to_nested_yaml(const FlatKeys& keys) {
+std::string to_nested_yaml(const FlatKeyValues& keys) {
   const NestedNode root = nest_keys(keys);
   if (root.items.empty()) return "{}\n";
   std::string out;

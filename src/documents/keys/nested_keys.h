@@ -14,21 +14,21 @@ namespace cc {
 
 // Replaces `${key}` and `${key:default}` by values. Does not change placeholders of unknown keys, and those that
 // contain themselves; `\${` becomes `${`. Returns exhausted if the values would be larger than kMaxFlattenedBytes.
-Result<FlatKeys> resolve_placeholders(const FlatKeys& keys);
+Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys);
 // `lookup` returns the key for the name in a placeholder, or null.
-using KeyLookup = std::function<const FlatKey*(std::string_view key)>;
-Result<FlatKeys> resolve_placeholders(const FlatKeys& keys, const KeyLookup& lookup);
+using KeyLookup = std::function<const FlatKeyValue*(std::string_view key)>;
+Result<FlatKeyValues> resolve_placeholders(const FlatKeyValues& keys, const KeyLookup& lookup);
 // The same for one text. `max_bytes`: the limit of the work, in bytes.
 Result<std::string> resolve_text_placeholders(std::string_view text, const KeyLookup& lookup,
                                             std::size_t max_bytes = kMaxFlattenedBytes);
-Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeys& keys);
+Result<std::string> resolve_text_placeholders(std::string_view text, const FlatKeyValues& keys);
 
 // {"server.hosts[0]":"a"}
-std::string to_flat_json(const FlatKeys& keys);
+std::string to_flat_json(const FlatKeyValues& keys);
 // Converts server.hosts[0]=a to {"server":{"hosts":["a"]}}. Keys that conflict with each other stay flat.
 // Numbers and booleans keep their types; all other values are texts.
-std::string to_nested_json(const FlatKeys& keys);
-std::string to_nested_yaml(const FlatKeys& keys);
+std::string to_nested_json(const FlatKeyValues& keys);
+std::string to_nested_yaml(const FlatKeyValues& keys);
 
 // Whether the text is a number of JSON, true or false that is parsed back to the same text.
 bool is_number_or_boolean(std::string_view text);

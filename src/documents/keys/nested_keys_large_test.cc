@@ -8,7 +8,7 @@ namespace {
 TEST(NestedKeysTest, LimitsTheSizeOfUnknownPlaceholdersAndDefaultValues) {
   const std::string long_text(1'000'000, 'x');
   for (const std::string& value : {"${" + long_text + "}", "${b:" + long_text + "}", "${" + long_text}) {
-    FlatKeys keys{{"a", value}};
+    FlatKeyValues keys{{"a", value}};
     for (int i = 0; i < 100; ++i)
       keys.push_back({"a" + std::to_string(i), "${a}"});
     const auto resolved = resolve_placeholders(keys);

@@ -8,15 +8,15 @@ namespace cc {
 namespace {
 
 TEST(NestedKeysTest, NestsFlatKeys) {
-  const FlatKeys keys{
-      {"server.port", "8080", ValueType::number}, {"server.hosts[0]", "a"}, {"server.hosts[1].name", "b c"},
-      {"on", "true", ValueType::boolean},         {"code", "0123"},         {"m[a.b/c]", "x"}};
+  const FlatKeyValues keys{
+      {"server.port", "8080", FlatValueType::number}, {"server.hosts[0]", "a"}, {"server.hosts[1].name", "b c"},
+      {"on", "true", FlatValueType::boolean},         {"code", "0123"},         {"m[a.b/c]", "x"}};
   EXPECT_EQ(to_nested_json(keys),
             R"({"server":{"port":8080,"hosts":["a",{"name":"b c"}]},"on":true,"code":"0123","m":{"[a.b/c]":"x"}})");
   EXPECT_EQ(to_nested_yaml(keys),
             "server:\n  port: 8080\n  hosts:\n    - a\n    -\n      name: \"b c\"\n\"on\": true\ncode: \"0123\"\n"
             "m:\n  \"[a.b/c]\": x\n");
-  EXPECT_EQ(flatten(Format::yaml, to_nested_yaml(keys)).value().at(0).keys.size(), keys.size());
+  EXPECT_EQ(flatten_config(Format::yaml, to_nested_yaml(keys)).value().at(0).keys.size(), keys.size());
   EXPECT_EQ(to_nested_json({{"a", "1"}}), R"({"a":"1"})");
   EXPECT_EQ(to_nested_yaml({{"a", "true"}}), "a: \"true\"\n");
   EXPECT_EQ(to_nested_yaml({}), "{}\n");
@@ -31,12 +31,12 @@ TEST(NestedKeysTest, KeepsConflictingKeysFlat) {
 }
 
 TEST(NestedKeysTest, ReplacesPlaceholders) {
-  const auto resolved = [](FlatKeys keys) { return resolve_placeholders(keys).value().at(0).value; };
+  const auto resolved = [](FlatKeyValues keys) { return resolve_placeholders(keys).value().at(0).value; };
   EXPECT_EQ(resolved({{"a", "${b} ${c:none} ${d}"}, {"b", "<${e}>"}, {"e", "1"}}), "<1> none ${d}");
   EXPECT_EQ(resolved({{"a", "${x-${b}}"}, {"b", "1"}, {"x-1", "y"}}), "y");
   EXPECT_EQ(resolved({{"a", "${a} ${b"}}), "${a} ${b");
   EXPECT_EQ(resolved({{"a", "\\${b} ${b:{x}}"}, {"b", "1"}}), "${b} 1");
-  FlatKeys laughs{{"a0", std::string(1000, 'x')}};
+  FlatKeyValues laughs{{"a0", std::string(1000, 'x')}};
   for (int i = 1; i < 40; ++i)
     laughs.push_back({"a" + std::to_string(i), "${a" + std::to_string(i - 1) + "}${a" + std::to_string(i - 1) + "}"});
   EXPECT_EQ(resolve_placeholders(laughs).error().code, Code::exhausted);
@@ -52,8 +52,8 @@ TEST(NestedKeysTest, KeepsPlaceholdersThatAreNestedTooDeeply) {
 }
 
 TEST(PropertiesTextTest, RoundTrips) {
-  const FlatKeys keys{{"a b=c", " x:\ty\n"}, {"中", "文 \\"}, {"#k", ""}};
-  EXPECT_EQ(flatten(Format::properties, format_properties(keys)).value().at(0).keys, keys);
+  const FlatKeyValues keys{{"a b=c", " x:\ty\n"}, {"中", "文 \\"}, {"#k", ""}};
+  EXPECT_EQ(flatten_config(Format::properties, format_properties(keys)).value().at(0).keys, keys);
 }
 
 }  // namespace

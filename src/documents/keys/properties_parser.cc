@@ -20,7 +20,7 @@ class PropertiesParser {
   PropertiesParser(std::string_view content, std::vector<std::size_t>* offsets)
       : content_(content), offsets_(offsets) {}
 
-  std::vector<FlatKeys> read() {
+  std::vector<FlatKeyValues> read() {
     while (pos_ < content_.size()) {
       const bool at_line_start = pos_ == 0 || is_line_end(content_[pos_ - 1]);
       if (is_space(content_[pos_]) || is_line_end(content_[pos_])) {
@@ -156,13 +156,13 @@ class PropertiesParser {
   std::size_t pos_ = 0, entry_ = 0;
   std::size_t list_keys_size_ = 0;
   char last_comment_ = '\0';  // first character of the last line, if it was a comment
-  FlatKeys document_;
-  std::vector<FlatKeys> documents_;
+  FlatKeyValues document_;
+  std::vector<FlatKeyValues> documents_;
 };
 
 }  // namespace
 
-std::vector<FlatKeys> parse_properties(std::string_view content, std::vector<std::size_t>* offsets) {
+std::vector<FlatKeyValues> parse_properties(std::string_view content, std::vector<std::size_t>* offsets) {
   return PropertiesParser(content, offsets).read();
 }
 

@@ -41,7 +41,7 @@ std::string format_property_line(std::string_view key, std::string_view value) {
   return out + '\n';
 }
 
-std::string format_properties(const FlatKeys& keys) {
+std::string format_properties(const FlatKeyValues& keys) {
   std::string out;
   for (const auto& [key, value, type] : keys) {
     append_escaped(out, key, true);

@@ -9,7 +9,7 @@
 
 namespace cc {
 
-std::string format_properties(const FlatKeys& keys);
+std::string format_properties(const FlatKeyValues& keys);
 // One readable line: it only escapes characters that would be read differently, so `url=http://host` is unchanged.
 std::string format_property_line(std::string_view key, std::string_view value);
 

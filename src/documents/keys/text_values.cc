@@ -71,16 +71,16 @@ TextValue parse_value_line(std::string_view line) {
       if (c != '"' && c != '\'' && !(kTextWhitespace.contains(c) && name.ends_with(' ')))
         name += kTextWhitespace.contains(c) ? ' ' : c;
     const std::string_view raw = skip_any(rest.substr(directive.size()), " \t=");
-    return {.scope = {}, .name = std::move(name), .raw = raw, .value = bare_value(raw), .entry = {}};
+    return {.scope = {}, .name = std::move(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
   }
   const std::string_view name = rest.substr(0, rest.find_first_not_of(kTextNameChars));
   const std::string_view after = skip_any(rest.substr(name.size()), "\"'"), sign = skip_any(after, " \t");
   const bool has_sign = sign.starts_with('=') || sign.starts_with(',') || sign.starts_with(": ") ||
                         (sign.starts_with(':') && after.size() < rest.size() - name.size());
   if (name.empty() || (!has_sign && sign.size() == after.size()) || classify_value("", name) != ValueKind::ordinary)
-    return {.scope = {}, .name = std::string(kUnnamedLineKey), .raw = line, .value = line, .entry = {}};
+    return {.scope = {}, .name = std::string(kUnnamedLineKey), .raw_value = line, .value = line, .entry_text = {}};
   const std::string_view raw = has_sign ? skip_any(sign.substr(sign.starts_with("=>") ? 2 : 1), " \t") : sign;
-  return {.scope = {}, .name = std::string(name), .raw = raw, .value = bare_value(raw), .entry = {}};
+  return {.scope = {}, .name = std::string(name), .raw_value = raw, .value = bare_value(raw), .entry_text = {}};
 }
 
 std::vector<TextValue> extract_line_values(std::string_view content) {
@@ -115,7 +115,7 @@ std::vector<TextValue> extract_line_values(std::string_view content) {
       value.scope = scopes.back();
       value.indexed_scope = blocks.path();
       const std::size_t line_end = begin > 1 && content[begin - 2] == '\r' ? 2 : std::min<std::size_t>(begin, 1);
-      value.entry = {content.data() + begin - line_end, line.data() + line.size()};
+      value.entry_text = {content.data() + begin - line_end, line.data() + line.size()};
     }
   }
   return values;
@@ -203,7 +203,7 @@ class XmlValueScanner {
       if (open_.size() > 1 && is_in_word_list(element.name, "name key id") && classify_value("", text) == ValueKind::ordinary)
         open_.back().scope = inner_scope(open_[open_.size() - 2].scope, trim(text));
     } else if (values_.size() == element.first_value + 1 && values_.back().name == "value") {
-      values_.back() = {open_.back().scope,   element.name, values_.back().raw,
+      values_.back() = {open_.back().scope,   element.name, values_.back().raw_value,
                         values_.back().value, whole,        blocks_.path()};
     }
   }
@@ -222,8 +222,8 @@ std::vector<TextValue> extract_text_values(Format format, std::string_view conte
   return format == Format::xml ? XmlValueScanner(content).read() : extract_line_values(content);
 }
 
-std::string format_replacement(Format format, const TextValue& original, std::string_view value) {
-  std::string out(original.raw.begin(), original.value.begin());
+std::string format_replacement_value(Format format, const TextValue& original, std::string_view value) {
+  std::string out(original.raw_value.begin(), original.value.begin());
   for (const char c : value) {
     if (format == Format::xml && std::string_view("&<>\"'").contains(c)) {
       out += "&#" + std::to_string(static_cast<int>(c)) + ";";
@@ -231,7 +231,7 @@ std::string format_replacement(Format format, const TextValue& original, std::st
       out += c;
     }
   }
-  return out.append(original.value.data() + original.value.size(), original.raw.data() + original.raw.size());
+  return out.append(original.value.data() + original.value.size(), original.raw_value.data() + original.raw_value.size());
 }
 
 }  // namespace cc

@@ -32,31 +32,31 @@ std::uint64_t pack_toml_position(const toml::source_region& region) {
   return std::uint64_t{region.begin.line} << 32 | region.begin.column;
 }
 
-TreePtr convert_toml_node(const toml::node& node);
+TreeNodePtr convert_toml_node(const toml::node& node);
 
 TreeNode convert_toml_array(const toml::array& array) {
-  TreeNode out{.kind = TreeKind::list, .position = pack_toml_position(array.source())};
+  TreeNode out{.kind = TreeNodeKind::list, .position = pack_toml_position(array.source())};
   for (const toml::node& item : array)
-    out.items.emplace_back(nullptr, convert_toml_node(item));
+    out.children.emplace_back(nullptr, convert_toml_node(item));
   return out;
 }
 
 TreeNode convert_toml_table(const toml::table& table) {
-  TreeNode out{.kind = TreeKind::map, .position = pack_toml_position(table.source())};
+  TreeNode out{.kind = TreeNodeKind::map, .position = pack_toml_position(table.source())};
   for (const auto& [key, value] : members_in_source_order(table))
-    out.items.emplace_back(make_text_node(std::string(key->str()), pack_toml_position(key->source())), convert_toml_node(*value));
+    out.children.emplace_back(make_string_node(std::string(key->str()), pack_toml_position(key->source())), convert_toml_node(*value));
   return out;
 }
 
-TreePtr convert_toml_node(const toml::node& node) {
+TreeNodePtr convert_toml_node(const toml::node& node) {
   if (const auto* table = node.as_table()) return std::make_shared<const TreeNode>(convert_toml_table(*table));
   if (const auto* array = node.as_array()) return std::make_shared<const TreeNode>(convert_toml_array(*array));
   const std::uint64_t position = pack_toml_position(node.source());
-  if (const auto* text = node.as_string()) return make_text_node(text->get(), position);
-  if (const auto* number = node.as_integer()) return make_value_node(std::to_string(number->get()), position);
-  if (const auto* number = node.as_floating_point()) return make_value_node(format_java_double(number->get()), position);
-  if (const auto* flag = node.as_boolean()) return make_value_node(flag->get() ? "true" : "false", position);
-  const auto make_time_node = [&](const std::string& text) { return make_text_node(text, position, text); };
+  if (const auto* text = node.as_string()) return make_string_node(text->get(), position);
+  if (const auto* number = node.as_integer()) return make_number_or_bool_node(std::to_string(number->get()), position);
+  if (const auto* number = node.as_floating_point()) return make_number_or_bool_node(format_java_double(number->get()), position);
+  if (const auto* flag = node.as_boolean()) return make_number_or_bool_node(flag->get() ? "true" : "false", position);
+  const auto make_time_node = [&](const std::string& text) { return make_string_node(text, position, text); };
   if (const auto* date = node.as_date()) return make_time_node(format_toml_date(date->get()));
   if (const auto* time = node.as_time()) return make_time_node(format_toml_time(time->get()));
   if (const auto* date_time = node.as_date_time()) return make_time_node(format_toml_date_time(date_time->get()));
@@ -65,7 +65,7 @@ TreePtr convert_toml_node(const toml::node& node) {
 
 }  // namespace
 
-TreePtr parse_toml_tree(std::string_view content) {
+TreeNodePtr parse_toml_tree(std::string_view content) {
   const toml::parse_result parsed = toml::parse(content);
   return parsed ? convert_toml_node(parsed.table()) : nullptr;
 }

@@ -208,7 +208,7 @@ ValueKind classify_part(std::string_view part) {
     const bool has_password =
         user.contains(':') && !user.ends_with(':') && (is_url || !begins("jdbc:")) && !begins("mailto:");
     if (is_url || host == "tcp" || is_host_with_path(host))
-      return has_password ? ValueKind::secret : ValueKind::address;
+      return has_password ? ValueKind::secret : ValueKind::network_address;
   }
   if (is_url) {
     std::string_view scheme = part.substr(0, slashes);
@@ -217,11 +217,11 @@ ValueKind classify_part(std::string_view part) {
       return ValueKind::ordinary;
     // The path of a webhook is its password.
     const auto is_token = [](std::string_view segment) { return looks_generated(segment, kMinToken); };
-    return any_part(rest.substr(authority.size()), "/", is_token) ? ValueKind::secret : ValueKind::address;
+    return any_part(rest.substr(authority.size()), "/", is_token) ? ValueKind::secret : ValueKind::network_address;
   }
   const bool is_address = any_part("jdbc: arn: unix:", " ", begins) || part == "localhost" || part.ends_with(".sock") ||
                           is_host_with_path(part);
-  return is_address ? ValueKind::address : ValueKind::ordinary;
+  return is_address ? ValueKind::network_address : ValueKind::ordinary;
 }
 
 // The last words of a key.
@@ -303,7 +303,7 @@ ValueKind classify_by_name(std::string_view key, std::string_view value) {
   if (is_in_word_list(suffix.before, "level") || key.starts_with("logging.level.")) return ValueKind::ordinary;
   if (is_secret_key(suffix, value)) return ValueKind::secret;
   if (is_account_key(suffix, value)) return ValueKind::account;
-  return is_address_key(suffix, value) ? ValueKind::address : ValueKind::ordinary;
+  return is_address_key(suffix, value) ? ValueKind::network_address : ValueKind::ordinary;
 }
 
 // Whether a directive only passes on what the server knows: "$remote_addr", "Bearer $TOKEN", "%[src]", or nothing.
@@ -438,14 +438,14 @@ ValueKind classify_value(std::string_view key, std::string_view value) {
   return kind != ValueKind::ordinary && looks_generated(value, 0) ? kind : std::max(kind, content);
 }
 
-ValuesByKey index_by_key(const FlatKeys& keys) {
+ValuesByKey index_by_key(const FlatKeyValues& keys) {
   ValuesByKey values;
-  for (const FlatKey& entry : keys)
+  for (const FlatKeyValue& entry : keys)
     values.emplace(entry.key, entry.value);
   return values;
 }
 
-std::string classification_key(const ValuesByKey& values, const std::string& key) {
+std::string resolve_classification_key(const ValuesByKey& values, const std::string& key) {
   constexpr std::size_t kMaxName = 200;
   const auto lookup = [&](const std::string& lookup_key) {
     const auto found = values.find(lookup_key);
@@ -457,7 +457,7 @@ std::string classification_key(const ValuesByKey& values, const std::string& key
       if (const std::string_view name = lookup(item + member); !name.empty())
         return item + std::string(name.substr(0, kMaxName));
   }
-  if (const std::string_view option = find_preceding_option(values, key).substr(0, kMaxName);
+  if (const std::string_view option = find_preceding_cli_option(values, key).substr(0, kMaxName);
       !option.empty() && classify_by_name(option, lookup(key)) == ValueKind::secret)
     return key + "." + std::string(option);
   if (key.ends_with(".port") || key.ends_with(".Port")) {
@@ -470,7 +470,7 @@ std::string classification_key(const ValuesByKey& values, const std::string& key
   return is_data && lookup("kind") == "Secret" && !trim(lookup(key)).contains('\n') ? key + "_secret" : key;
 }
 
-std::string_view find_preceding_option(const ValuesByKey& values, std::string_view key) {
+std::string_view find_preceding_cli_option(const ValuesByKey& values, std::string_view key) {
   const std::size_t at = key.rfind('[');
   if (at == std::string_view::npos || !key.ends_with(']')) return {};
   const std::string digits(key.substr(at + 1, key.size() - at - 2));
@@ -508,7 +508,7 @@ std::string_view parse_directive_prefix(std::string_view line) {
   return {};
 }
 
-bool contain_different_addresses(std::string_view a, std::string_view b) {
+bool have_different_network_addresses(std::string_view a, std::string_view b) {
   if (a == b || !is_free_text(a) || !is_free_text(b)) return false;
   const auto first = extract_addresses(a), second = extract_addresses(b);
   return !std::ranges::includes(first, second) && !std::ranges::includes(second, first);

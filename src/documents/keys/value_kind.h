@@ -15,7 +15,7 @@ inline constexpr std::string_view kBooleanWords = "true false on off yes no enab
 
 enum class ValueKind {
   ordinary,
-  address,  // a host, a URL, the port of another service, the name of a database or a bucket
+  network_address,  // a host, a URL, the port of another service, the name of a database or a bucket
   account,  // a user name, or the id of a client
   secret,   // a password, a token or a key, also encrypted or as a part of an address
 };
@@ -25,13 +25,13 @@ enum class ValueKind {
 ValueKind classify_value(std::string_view key, std::string_view value);
 
 using ValuesByKey = std::map<std::string_view, std::string_view>;
-ValuesByKey index_by_key(const FlatKeys& keys);  // refers to them
+ValuesByKey index_by_key(const FlatKeyValues& keys);  // refers to them
 
 // The key for classify_value(), where other values of the document say what a value is: "env[0].DB_HOST" for the value
 // of {name: DB_HOST, value: db}. Also for x in [--password, x], and for the data of a Secret of Kubernetes.
-std::string classification_key(const ValuesByKey& values, const std::string& key);
+std::string resolve_classification_key(const ValuesByKey& values, const std::string& key);
 // "--host" for the key of db in the list [--host, db]; "" for other keys.
-std::string_view find_preceding_option(const ValuesByKey& values, std::string_view key);
+std::string_view find_preceding_cli_option(const ValuesByKey& values, std::string_view key);
 
 // The words before the value in a line that sets a named value: "SetEnv DB_HOST" for `SetEnv DB_HOST db`. "" for other
 // lines.
@@ -39,7 +39,7 @@ std::string_view parse_directive_prefix(std::string_view line);
 
 // Whether both texts contain addresses, but not the same ones. A sentence, an expression or an embedded file is an
 // ordinary value until this is true.
-bool contain_different_addresses(std::string_view a, std::string_view b);
+bool have_different_network_addresses(std::string_view a, std::string_view b);
 
 // The rule that contains the key, or "": "flags.a.targeting" for "flags.a.targeting.if[1]". The parts of a rule have a
 // meaning only together.

@@ -13,7 +13,7 @@ void expect_kind(ValueKind kind, const std::vector<std::pair<std::string, std::s
 }
 
 TEST(KindOfValue, RecognisesAddressesByNameOrByValue) {
-  expect_kind(ValueKind::address, {{"DB_HOST", "db"},
+  expect_kind(ValueKind::network_address, {{"DB_HOST", "db"},
                                           {"redis.port", "6379"},
                                           {"redis.database", "2"},
                                           {"rabbitmq.virtual-host", "/shop"},
@@ -73,17 +73,17 @@ TEST(KindOfValue, ListenAddressesAndTextsThatContainAnAddressAreOrdinary) {
                                            {"file", "password: ${PASSWORD}\ntoken: $TOKEN\n"},
                                            {"dumpUrl", "The dump is at {0}"},
                                            {"runbook_url", "https://runbooks.example.com/disk"}});
-  expect_kind(ValueKind::address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});
+  expect_kind(ValueKind::network_address, {{"a", "10.0.0.1:80 backup down"}, {"a", "--host db.example.com -p 1 -n 2"}});
   expect_kind(ValueKind::secret, {{"a", "connect to redis://:pw@cache at once"}});
 }
 
 TEST(KindOfValue, ThePortOfAListenAddressIsOrdinary) {
   const auto kind_beside = [](std::string_view host) {
     const ValuesByKey values{{"Prometheus.Host", host}, {"Prometheus.Port", "9091"}};
-    return classify_value(classification_key(values, "Prometheus.Port"), "9091");
+    return classify_value(resolve_classification_key(values, "Prometheus.Port"), "9091");
   };
   EXPECT_EQ(kind_beside("0.0.0.0"), ValueKind::ordinary);
-  EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::address);
+  EXPECT_EQ(kind_beside("metrics.example.com"), ValueKind::network_address);
 }
 
 TEST(PlainSecret, IsNeitherEncryptedNorAPlaceholder) {

@@ -17,7 +17,7 @@ namespace cc {
 using VerbatimPaths = std::map<std::string, std::string, std::less<>>;  // by flat key
 
 struct VerbatimKeys {
-  // The keys and lines of flatten_with_lines(). A value has its notation and its tag: "1.10", "!Ref x". Each value that
+  // The keys and lines of flatten_config_with_lines(). A value has its notation and its tag: "1.10", "!Ref x". Each value that
   // is not a text for all readers has the type number. A repeated key has all its values: "1, then 2". The tag of a
   // list or map is among FlatDocument::empty_maps.
   FlatDocuments documents;
@@ -25,7 +25,7 @@ struct VerbatimKeys {
   std::vector<VerbatimPaths> paths{};
 };
 
-// Fails like flatten(). requires: `content` passes check_format()
+// Fails like flatten(). requires: `content` passes validate_syntax()
 Result<VerbatimKeys> flatten_verbatim(Format format, std::string_view content);
 
 // Whether all readers of YAML take this for a text, if it has no quotes.

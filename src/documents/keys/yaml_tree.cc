@@ -26,29 +26,29 @@ std::string explicit_tag(const std::string& tag) {
   return name == "str" || name == "seq" || name == "map" ? "" : "!!" + name;
 }
 
-TreePtr make_tagged_node(const std::string& full_tag, const std::string& text, std::uint64_t position) {
+TreeNodePtr make_tagged_node(const std::string& full_tag, const std::string& text, std::uint64_t position) {
   const std::string tag = explicit_tag(full_tag);
-  if (tag.empty()) return make_text_node(text, position);
+  if (tag.empty()) return make_string_node(text, position);
   if (tag == "!!bool" || tag == "!!null") return resolve_plain_scalar(text, position);
   const std::string written = tag + " " + text;
   std::optional<std::string> number;
   if (tag == "!!int") number = normalize_yaml_int(text);
   if (tag == "!!float") number = normalize_yaml_float(text);
-  return number ? make_value_node(*std::move(number), position, written) : make_text_node(text, position, written);
+  return number ? make_number_or_bool_node(*std::move(number), position, written) : make_string_node(text, position, written);
 }
 
 class YamlTreeBuilder : public YAML::EventHandler {
  public:
   explicit YamlTreeBuilder(const ScalarResolver& resolve_scalar) : resolve_scalar_(resolve_scalar) {}
 
-  std::vector<TreePtr> documents;
+  std::vector<TreeNodePtr> documents;
 
   void OnDocumentStart(const YAML::Mark&) override {
     anchors_.clear();
     root_ = nullptr;
   }
   void OnDocumentEnd() override {
-    if (root_ && root_->kind != TreeKind::null) documents.push_back(std::move(root_));
+    if (root_ && root_->kind != TreeNodeKind::null) documents.push_back(std::move(root_));
   }
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add(anchor, make_null_node(mark_offset(mark))); }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
@@ -66,11 +66,11 @@ class YamlTreeBuilder : public YAML::EventHandler {
   void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
     open_.push_back(
-        {.node = {.kind = TreeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)}, .anchor = anchor});
+        {.node = {.kind = TreeNodeKind::list, .position = mark_offset(mark), .literal = explicit_tag(tag)}, .anchor = anchor});
   }
   void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
-    open_.push_back({.node = {.kind = TreeKind::map, .position = mark_offset(mark), .literal = explicit_tag(tag)},
+    open_.push_back({.node = {.kind = TreeNodeKind::map, .position = mark_offset(mark), .literal = explicit_tag(tag)},
                      .anchor = anchor,
                      .is_set = tag == std::string(kYamlTag) + "set"});
   }
@@ -82,22 +82,22 @@ class YamlTreeBuilder : public YAML::EventHandler {
     TreeNode node;
     YAML::anchor_t anchor;
     bool is_set = false;
-    TreePtr key{};
+    TreeNodePtr key{};
     bool merge = false;                                                // whether the key is <<
-    std::map<std::pair<TreeKind, std::string>, std::size_t> key_indexes{};  // indexes of the keys in `items`
+    std::map<std::pair<TreeNodeKind, std::string>, std::size_t> key_indexes{};  // indexes of the keys in `children`
 
-    bool is_key_next() const { return node.kind == TreeKind::map && !key; }
+    bool is_key_next() const { return node.kind == TreeNodeKind::map && !key; }
   };
 
-  void add(YAML::anchor_t anchor, TreePtr node) {
+  void add(YAML::anchor_t anchor, TreeNodePtr node) {
     if (anchor != YAML::NullAnchor) anchors_[anchor] = node;
     if (open_.empty()) {
       root_ = std::move(node);
       return;
     }
     OpenCollection& parent = open_.back();
-    if (parent.node.kind == TreeKind::list) {
-      parent.node.items.emplace_back(nullptr, std::move(node));
+    if (parent.node.kind == TreeNodeKind::list) {
+      parent.node.children.emplace_back(nullptr, std::move(node));
     } else if (!parent.key) {
       parent.key = std::move(node);
     } else if (std::exchange(parent.merge, false)) {
@@ -109,22 +109,22 @@ class YamlTreeBuilder : public YAML::EventHandler {
   }
 
   // A map's own keys override merged keys, and earlier merged keys override later ones.
-  static void put(OpenCollection& map, TreePtr key, TreePtr value, bool merged) {
-    const bool is_scalar = key->kind != TreeKind::list && key->kind != TreeKind::map;
-    const auto [at, is_new] = is_scalar ? map.key_indexes.try_emplace({key->kind, key->text}, map.node.items.size())
+  static void put(OpenCollection& map, TreeNodePtr key, TreeNodePtr value, bool merged) {
+    const bool is_scalar = key->kind != TreeNodeKind::list && key->kind != TreeNodeKind::map;
+    const auto [at, is_new] = is_scalar ? map.key_indexes.try_emplace({key->kind, key->text}, map.node.children.size())
                                         : std::pair(map.key_indexes.end(), true);
     if (is_new) {
-      map.node.items.emplace_back(std::move(key), std::move(value));
+      map.node.children.emplace_back(std::move(key), std::move(value));
     } else if (!merged) {
-      map.node.items[at->second].second = std::move(value);
+      map.node.children[at->second].second = std::move(value);
     }
   }
 
   static void merge(OpenCollection& map, const TreeNode& from) {
-    for (const auto& [key, value] : from.items) {
-      if (from.kind == TreeKind::map) {
+    for (const auto& [key, value] : from.children) {
+      if (from.kind == TreeNodeKind::map) {
         put(map, key, value, true);
-      } else if (value->kind == TreeKind::map) {
+      } else if (value->kind == TreeNodeKind::map) {
         merge(map, *value);
       }
     }
@@ -134,8 +134,8 @@ class YamlTreeBuilder : public YAML::EventHandler {
     OpenCollection closed = std::move(open_.back());
     open_.pop_back();
     if (closed.is_set) {
-      closed.node.kind = TreeKind::list;
-      for (auto& [key, value] : closed.node.items)
+      closed.node.kind = TreeNodeKind::list;
+      for (auto& [key, value] : closed.node.children)
         value = std::exchange(key, nullptr);
     }
     add(closed.anchor, std::make_shared<const TreeNode>(std::move(closed.node)));
@@ -143,13 +143,13 @@ class YamlTreeBuilder : public YAML::EventHandler {
 
   const ScalarResolver& resolve_scalar_;
   std::vector<OpenCollection> open_;
-  std::map<YAML::anchor_t, TreePtr> anchors_;
-  TreePtr root_;
+  std::map<YAML::anchor_t, TreeNodePtr> anchors_;
+  TreeNodePtr root_;
 };
 
 }  // namespace
 
-std::vector<TreePtr> parse_yaml_trees(std::string_view content, const ScalarResolver& resolve_scalar) {
+std::vector<TreeNodePtr> parse_yaml_trees(std::string_view content, const ScalarResolver& resolve_scalar) {
   YamlTreeBuilder builder(resolve_scalar);
   std::istringstream stream{preprocess_yaml(content)};
   YAML::Parser parser(stream);

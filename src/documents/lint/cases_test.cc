@@ -61,14 +61,14 @@ TEST(LintCases, MatchTheExpectedDecisions) {
   ASSERT_GE(cases.size(), 392);
   std::vector<std::string> otherwise;
   for (const Case& test_case : cases) {
-    if (to_string(compute_verdict(check(test_case.format, test_case.content))) != test_case.center) otherwise.push_back(test_case.name);
+    if (to_string(compute_verdict(lint_content(test_case.format, test_case.content))) != test_case.center) otherwise.push_back(test_case.name);
   }
   EXPECT_THAT(otherwise, testing::UnorderedElementsAreArray(kOtherwise));
 }
 
 TEST(LintCases, WarnInChineseToo) {
   for (const Case& test_case : all_cases()) {
-    for (const Problem& problem : check(test_case.format, test_case.content)) {
+    for (const Problem& problem : lint_content(test_case.format, test_case.content)) {
       if (problem.code == kSyntaxErrorCode) continue;
       const std::string chinese = format_message(to_error_value(problem), ErrorLanguage::chinese);
       EXPECT_THAT(chinese, testing::HasSubstr("请")) << test_case.name;
@@ -84,7 +84,7 @@ TEST(LintCases, WarnNamedParsersThatMergeOrDropKeys) {
     std::set<std::string> named;
     for (const char* const parser :
          {"go-yaml", "go-toml", "go-toml-burntsushi", "typesafe-config", "jackson-properties"}) {
-      for (const Problem& problem : check(test_case.format, test_case.content, {*resolve_parser(parser)})) {
+      for (const Problem& problem : lint_content(test_case.format, test_case.content, {*resolve_parser(parser)})) {
         if (codes.contains(problem.code)) named.insert(parser);
       }
     }
@@ -97,7 +97,7 @@ TEST(LintCases, HaveNoNewProblemsAfterCorrection) {
   for (const Case& test_case : all_cases()) {
     const FixResult corrected = apply_fixes(test_case.format, test_case.content);
     std::multiset<std::string_view> before, after;
-    for (const Problem& problem : check(test_case.format, test_case.content)) {
+    for (const Problem& problem : lint_content(test_case.format, test_case.content)) {
       if (!problem.fix) before.insert(problem.code);
     }
     for (const Problem& problem : corrected.remaining_problems)

@@ -53,7 +53,7 @@ Problem error_to_problem(const Error& error) {
 }
 
 // What Git leaves in place of a content. Properties and text would accept it, and other formats give no useful error.
-// This is no part of check_format(), which contents that were published must pass.
+// This is no part of validate_syntax(), which contents that were published must pass.
 std::optional<Problem> find_git_artifact(std::string_view content) {
   const auto problem = [](std::size_t offset, const LocalizedMessage& reason) {
     return Problem{.severity = Severity::error,
@@ -90,7 +90,7 @@ Result<> lint_format(Format format, ProblemCollector& problems) {
     lint_flagd(format, problems);
     return {};
   }
-  TRYV(check_format(format, problems.content()));
+  TRYV(validate_syntax(format, problems.content()));
   switch (format) {
     case Format::properties:
       lint_properties(problems);
@@ -190,7 +190,7 @@ void fill_line_info(std::string_view content, std::vector<Problem>& problems) {
   }
 }
 
-std::vector<Problem> check(Format format, std::string_view content, const Parsers& parsers) {
+std::vector<Problem> lint_content(Format format, std::string_view content, const Parsers& parsers) {
   const std::size_t bom_size = content.starts_with(kLeadingBom) ? kLeadingBom.size() : 0;
   if (auto leftover = find_git_artifact(content.substr(bom_size))) {
     std::vector<Problem> only{*std::move(leftover)};
@@ -199,7 +199,7 @@ std::vector<Problem> check(Format format, std::string_view content, const Parser
   }
   ProblemCollector problems(content.substr(bom_size), filter_parsers(format, parsers));
   if (auto checked = lint_format(format, problems); !checked) return {error_to_problem(checked.error())};
-  std::vector<Problem> found = problems.take();
+  std::vector<Problem> found = problems.take_problems();
   std::ranges::sort(found, {}, [](const Problem& problem) { return std::pair(problem.offset, problem.code); });
   fill_line_info(problems.content(), found);
   for (Problem& problem : found) {
@@ -211,15 +211,15 @@ std::vector<Problem> check(Format format, std::string_view content, const Parser
       (!is_yaml || is_indented_by_bom(problems.content()))) {
     ProblemCollector first(content, filter_parsers(format, parsers));
     first.add(is_yaml ? kYamlBomRule : kByteOrderMarkRule, 0, Replacement{0, bom_size, ""});
-    std::vector<Problem> begin = first.take();
+    std::vector<Problem> begin = first.take_problems();
     found.insert(found.begin(), std::make_move_iterator(begin.begin()), std::make_move_iterator(begin.end()));
   }
   return found;
 }
 
-std::vector<Problem> check_passwords(Format format, std::string_view content) {
+std::vector<Problem> lint_passwords(Format format, std::string_view content) {
   std::vector<Problem> found;
-  if (!check_format(format, content)) return found;
+  if (!validate_syntax(format, content)) return found;
   for (const TextMatch& match : find_plaintext_secrets(format, content)) {
     const LocalizedMessage reason =
         match.key.empty() ? LocalizedMessage(errors::PlainPassword{}) : errors::PlainPasswordOfKey{.key = match.key};
@@ -232,12 +232,12 @@ std::vector<Problem> check_passwords(Format format, std::string_view content) {
 }
 
 FixResult apply_fixes(Format format, std::string_view content, const Parsers& parsers) {
-  const FixResult unchanged{.content = std::string(content), .remaining_problems = check(format, content, parsers)};
+  const FixResult unchanged{.content = std::string(content), .remaining_problems = lint_content(format, content, parsers)};
   FixResult result = unchanged;
-  // check() reports a limited number of problems, and changes may overlap.
+  // lint_content() reports a limited number of problems, and changes may overlap.
   while (std::ranges::any_of(result.remaining_problems, [](const Problem& problem) { return problem.fix.has_value(); })) {
     result.fix_count += apply_replacements(result.content, result.remaining_problems);
-    result.remaining_problems = check(format, result.content, parsers);
+    result.remaining_problems = lint_content(format, result.content, parsers);
   }
   // Removing the byte order mark can make a key a duplicate.
   return compute_verdict(result.remaining_problems) > compute_verdict(unchanged.remaining_problems) ? unchanged : result;

@@ -16,12 +16,12 @@ enum class Verdict { ok, warn, reject };
 std::string_view to_string(Verdict verdict) noexcept;
 Verdict compute_verdict(const std::vector<Problem>& problems) noexcept;
 
-// Sorted by position. When check_format() refuses the document, or it has markers of a merge conflict or is a pointer
+// Sorted by position. When validate_syntax() refuses the document, or it has markers of a merge conflict or is a pointer
 // of Git LFS, only that error. Takes O(n log n).
-std::vector<Problem> check(Format format, std::string_view content, const Parsers& parsers = default_parsers());
+std::vector<Problem> lint_content(Format format, std::string_view content, const Parsers& parsers = default_parsers());
 
 // A warning for each password in clear text (documents/search/plaintext_secrets.h), without the text of its line.
-std::vector<Problem> check_passwords(Format format, std::string_view content);
+std::vector<Problem> lint_passwords(Format format, std::string_view content);
 
 // Fills in line, column and text of problems, which are in the order of their offsets. `content`: without a byte order
 // mark.

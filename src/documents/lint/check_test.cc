@@ -23,26 +23,26 @@ Parsers named(std::initializer_list<std::string_view> names) {
 
 std::vector<std::string> codes(Format format, std::string_view content, const Parsers& parsers = default_parsers()) {
   std::vector<std::string> out;
-  for (const Problem& problem : check(format, content, parsers))
+  for (const Problem& problem : lint_content(format, content, parsers))
     out.push_back(fmt::format("{}:{} {}", problem.line, problem.column, problem.code));
   return out;
 }
 
 TEST(LintCheck, ReportsWhatEachParserReads) {
-  const std::vector<Problem> problems = check(Format::yaml, "files:\n  mode: 0644\n");
+  const std::vector<Problem> problems = lint_content(Format::yaml, "files:\n  mode: 0644\n");
   ASSERT_EQ(problems.size(), 1);
   EXPECT_EQ(problems[0].line, 2);
   EXPECT_EQ(problems[0].column, 9);
   std::vector<std::string> interpretations;
   for (const Interpretation& interpretation : problems[0].interpretations)
-    interpretations.push_back(fmt::format("{}: {}", fmt::join(interpretation.parsers, ", "), interpretation.value));
+    interpretations.push_back(fmt::format("{}: {}", fmt::join(interpretation.parser_names, ", "), interpretation.value));
   EXPECT_THAT(interpretations,
               ElementsAre("Spring Boot, PyYAML, go-yaml: 420", "js-yaml 4, js-yaml 5: 644", "serde_yaml: \"0644\""));
 }
 
 TEST(LintCheck, SaysWhoReadsWhatAndWhatToDo) {
   const auto lint_message = [](std::string_view content, const Parsers& parsers) {
-    return check(Format::yaml, content, parsers).at(0).message;
+    return lint_content(Format::yaml, content, parsers).at(0).message;
   };
   const std::string quote_it = english_message(errors::FixQuoteString{});
   EXPECT_EQ(lint_message("a: NO\n", named({"spring-boot"})),
@@ -103,8 +103,8 @@ TEST(LintCheck, RefusesYamlThatOnlyOurParserAcceptsAndKeepsItReadable) {
            {"password: !x^y\n", "1:11 yaml-tag-name"},
            {"%TAG !a! tag:a,2026:\n--- !a!b\nc: 1\n--- !a!b\nc: 2\n", "4:5 yaml-tag-handle"}}) {
     EXPECT_THAT(codes(Format::yaml, content), testing::Contains(expected)) << content;
-    EXPECT_EQ(compute_verdict(check(Format::yaml, content, named({"go-yaml"}))), Verdict::reject) << content;
-    EXPECT_TRUE(check_format(Format::yaml, content)) << content;
+    EXPECT_EQ(compute_verdict(lint_content(Format::yaml, content, named({"go-yaml"}))), Verdict::reject) << content;
+    EXPECT_TRUE(validate_syntax(Format::yaml, content)) << content;
   }
 }
 
@@ -113,7 +113,7 @@ TEST(LintCheck, AcceptsYamlThatLooksLikeAForbiddenStructure) {
        {"a: \"\\\\'\"\nb: '\\'\n", "hosts: &all\n- a\n", "hosts:\n  &all\n- a\n", "a: !!map\n  &k b:\n   c\n",
         "a: !!str\n&k b: 1\n", "- !\n- a\n", "a:\n|\n text\n", "? a\n: b: c\n", "?\n: b: c\n", "? a\n:\n b\n",
         "a: [b: c, {d: &e {f: g}}]\n", "a: [!b c,!d e]\n", "%TAG !a! tag:a,2026:\n# b\n\n--- !a!b\nc: 1\n", "? !a "})
-    EXPECT_NE(compute_verdict(check(Format::yaml, content)), Verdict::reject) << content;
+    EXPECT_NE(compute_verdict(lint_content(Format::yaml, content)), Verdict::reject) << content;
 }
 
 TEST(LintCheck, KnowsVersionsOfParsers) {
@@ -219,9 +219,9 @@ TEST(LintCheck, CorrectsOnlyUnambiguousProblems) {
 TEST(LintCheck, ReportsMergeKeysAnchorsAndKeysForEachParser) {
   const auto reads = [](std::string_view content) {
     std::string all;
-    for (const Problem& problem : check(Format::yaml, content)) {
+    for (const Problem& problem : lint_content(Format::yaml, content)) {
       for (const Interpretation& interpretation : problem.interpretations)
-        all += fmt::format("{}: {}; ", fmt::join(interpretation.parsers, ", "), interpretation.value);
+        all += fmt::format("{}: {}; ", fmt::join(interpretation.parser_names, ", "), interpretation.value);
     }
     return all;
   };
@@ -235,7 +235,7 @@ TEST(LintCheck, ReportsMergeKeysAnchorsAndKeysForEachParser) {
 
 TEST(LintCheck, TruncatesLongValues) {
   const std::string digits(1'000'000, '1');
-  for (const Problem& problem : check(Format::yaml, "a: " + digits + "\n" + digits + ": 1\n"))
+  for (const Problem& problem : lint_content(Format::yaml, "a: " + digits + "\n" + digits + ": 1\n"))
     EXPECT_LT(problem.message.size(), 1000) << problem.code;
 }
 
@@ -243,7 +243,7 @@ TEST(LintCheck, FindsEachKindOfProblemAfterManyOthers) {
   std::string content;
   for (int i = 0; i < 1500; ++i)
     content += fmt::format("a{}: 0644\n", i);
-  const std::vector<Problem> problems = check(Format::yaml, content + "b: NO\nc:\n  <<: x\n");
+  const std::vector<Problem> problems = lint_content(Format::yaml, content + "b: NO\nc:\n  <<: x\n");
   EXPECT_LT(problems.size(), 1100);
   EXPECT_THAT(problems, testing::Contains(testing::Field(&Problem::code, "yaml-yes-no")));
   EXPECT_EQ(compute_verdict(problems), Verdict::reject);

@@ -52,23 +52,23 @@ bool contains_word(const Words& words, std::string_view word) {
 
 // Null if `map` is not a map, has no such key, or its value is null: flagd treats these alike.
 const TreeNode* find_member(const TreeNode& map, std::string_view name) {
-  if (map.kind != TreeKind::map) return nullptr;
-  for (const auto& [key, value] : map.items) {
-    if (key->text == name) return value->kind == TreeKind::null ? nullptr : value.get();
+  if (map.kind != TreeNodeKind::map) return nullptr;
+  for (const auto& [key, value] : map.children) {
+    if (key->text == name) return value->kind == TreeNodeKind::null ? nullptr : value.get();
   }
   return nullptr;
 }
 
 bool has_members(const TreeNode* node) {
-  return node != nullptr && node->kind == TreeKind::map && !node->items.empty();
+  return node != nullptr && node->kind == TreeNodeKind::map && !node->children.empty();
 }
 
 bool is_map_or_list(const TreeNode& node) {
-  return node.kind == TreeKind::map || node.kind == TreeKind::list;
+  return node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::list;
 }
 
 bool is_boolean_node(const TreeNode& node) {
-  return node.kind == TreeKind::value && (node.text == "true" || node.text == "false");
+  return node.kind == TreeNodeKind::number_or_bool && (node.text == "true" || node.text == "false");
 }
 
 bool have_same_type(const TreeNode& a, const TreeNode& b) {
@@ -78,8 +78,8 @@ bool have_same_type(const TreeNode& a, const TreeNode& b) {
 
 // The operator of a rule such as {"var": "plan"}; empty for other nodes.
 std::string_view rule_operator(const TreeNode& node) {
-  if (node.kind != TreeKind::map || node.items.size() != 1) return {};
-  return node.items[0].first->text;
+  if (node.kind != TreeNodeKind::map || node.children.size() != 1) return {};
+  return node.children[0].first->text;
 }
 
 bool is_digits(std::string_view text) {
@@ -99,7 +99,7 @@ bool is_flagd_version(std::string_view text) {
 
 // flagd counts a missing weight as 1, and a negative one as 0.
 bool is_flagd_weight(const TreeNode& node) {
-  if (node.kind != TreeKind::value) return node.kind == TreeKind::map || node.kind == TreeKind::null;
+  if (node.kind != TreeNodeKind::number_or_bool) return node.kind == TreeNodeKind::map || node.kind == TreeNodeKind::null;
   std::string_view number = node.text;
   if (number.starts_with('-')) number.remove_prefix(1);
   if (number.ends_with(".0")) number.remove_suffix(2);
@@ -119,7 +119,7 @@ bool is_flagd_document(const TreeNode& root) {
     return !schema->text.ends_with("/targeting.json");
   const TreeNode* const flags = find_member(root, "flags");
   return flags != nullptr &&
-         std::ranges::any_of(flags->items, [](const auto& item) { return looks_like_flag(*item.second); });
+         std::ranges::any_of(flags->children, [](const auto& item) { return looks_like_flag(*item.second); });
 }
 
 class FlagdLinter {
@@ -134,14 +134,14 @@ class FlagdLinter {
     check_metadata(find_member(root, "metadata"));
     const TreeNode* const flags = find_member(root, "flags");
     if (flags == nullptr || !is_map_or_list(*flags)) return reject(flags ? *flags : root, errors::FlagdNoFlags{});
-    if (flags->kind == TreeKind::list) warn(kFlagdProviders, *flags, errors::FlagdFlagsInList{});
-    for (const auto& [key, value] : flags->items) {
+    if (flags->kind == TreeNodeKind::list) warn(kFlagdProviders, *flags, errors::FlagdFlagsInList{});
+    for (const auto& [key, value] : flags->children) {
       const TreeNode& flag = resolve(*value);
-      if (!charge(flag, 1 + flag.items.size())) return;
+      if (!charge(flag, 1 + flag.children.size())) return;
       const TreeNode* const name = key ? key.get() : find_member(flag, "key");
-      if (name == nullptr || name->text.empty() || (!key && name->kind != TreeKind::text)) {
+      if (name == nullptr || name->text.empty() || (!key && name->kind != TreeNodeKind::string)) {
         reject(key ? *key : flag, errors::FlagdNoKey{});
-      } else if (flag.kind != TreeKind::map) {
+      } else if (flag.kind != TreeNodeKind::map) {
         reject(*name, errors::FlagdNotObject{.name = abbreviate(name->text)});
       } else {
         check_flag(*name, flag, !key);
@@ -164,14 +164,14 @@ class FlagdLinter {
   };
 
   void read_evaluators(const TreeNode& evaluators) {
-    if (evaluators.kind != TreeKind::map) return reject(evaluators, errors::FlagdNotObject{.name = "$evaluators"});
-    for (const auto& [name, rule] : evaluators.items) {
+    if (evaluators.kind != TreeNodeKind::map) return reject(evaluators, errors::FlagdNotObject{.name = "$evaluators"});
+    for (const auto& [name, rule] : evaluators.children) {
       if (!charge(*name)) return;
       evaluators_.emplace(name->text, rule.get());
       // flagd calls an evaluator empty if its JSON has fewer than three characters.
-      const bool is_empty = rule->kind == TreeKind::value
+      const bool is_empty = rule->kind == TreeNodeKind::number_or_bool
                                 ? rule->text.size() < 3
-                                : rule->kind != TreeKind::null && rule->text.empty() && rule->items.empty();
+                                : rule->kind != TreeNodeKind::null && rule->text.empty() && rule->children.empty();
       if (is_empty) reject(*name, errors::FlagdEmptyEvaluator{.name = abbreviate(name->text)});
     }
   }
@@ -180,7 +180,7 @@ class FlagdLinter {
   const TreeNode& resolve(const TreeNode& node) {
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): always a node of the document
     if (rule_operator(node) != "$ref") return node;
-    const TreeNode& name = *node.items[0].second;
+    const TreeNode& name = *node.children[0].second;
     charge(name);
     const auto found = evaluators_.find(name.text);
     return found == evaluators_.end() ? node : *found->second;
@@ -193,19 +193,19 @@ class FlagdLinter {
 
   void check_metadata(const TreeNode* metadata) {
     if (metadata == nullptr || !checked_metadata_.insert(metadata).second) return;
-    if (metadata->kind != TreeKind::map) return reject(*metadata, errors::FlagdNotObject{.name = "metadata"});
-    for (const auto& [key, value] : metadata->items) {
+    if (metadata->kind != TreeNodeKind::map) return reject(*metadata, errors::FlagdNotObject{.name = "metadata"});
+    for (const auto& [key, value] : metadata->children) {
       if (!charge(*key)) return;
-      if (value->kind != TreeKind::text && value->kind != TreeKind::value)
+      if (value->kind != TreeNodeKind::string && value->kind != TreeNodeKind::number_or_bool)
         warn(kFlagdProviders, *key, errors::FlagdMetadataValue{.name = abbreviate(key->text)});
     }
   }
 
   void check_flag(const TreeNode& name, const TreeNode& node, bool is_in_list) {
     Flag flag{.name = abbreviate(name.text)};
-    for (const auto& [key, value] : node.items) {
+    for (const auto& [key, value] : node.children) {
       if (contains_word(kFlagMembers, key->text) || (is_in_list && key->text == "key")) continue;
-      if (!problems_.is_full(Severity::warning, kFlagdProviders))
+      if (!problems_.has_reached_limit(Severity::warning, kFlagdProviders))
         warn(kFlagdProviders, *key, errors::FlagdUnknownMember{.flag = flag.name, .name = abbreviate(key->text)});
     }
     check_metadata(resolve_member(node, "metadata"));
@@ -226,8 +226,8 @@ class FlagdLinter {
 
   // False if the check has stopped.
   bool read_variants(const TreeNode& variants, Flag& flag) {
-    const auto& [first_name, first] = variants.items.front();
-    for (const auto& [name, value] : variants.items) {
+    const auto& [first_name, first] = variants.children.front();
+    for (const auto& [name, value] : variants.children) {
       if (!charge(*name)) return false;
       flag.variants.insert(name->text);
       if (have_same_type(resolve(*first), resolve(*value))) continue;
@@ -238,7 +238,7 @@ class FlagdLinter {
   }
 
   void check_default(const TreeNode& default_variant, const Flag& flag) {
-    if (default_variant.kind != TreeKind::text) return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
+    if (default_variant.kind != TreeNodeKind::string) return reject(default_variant, errors::FlagdDefaultNotText{.flag = flag.name});
     if (!charge(default_variant) || default_variant.text.empty() || flag.variants.contains(default_variant.text)) return;
     reject(default_variant, errors::FlagdUnknownDefault{
                        .name = abbreviate(default_variant.text), .flag = flag.name, .names = flag.variants_for_message()});
@@ -246,14 +246,14 @@ class FlagdLinter {
 
   // Operators, their arguments and references. Each node is checked once.
   void check_rule(const TreeNode& node, bool is_in_evaluator) {
-    if (node.items.empty() || !checked_rules_.insert(&node).second || !charge(node, node.items.size())) return;
-    if (node.kind == TreeKind::list) {
-      for (const auto& item : node.items)
+    if (node.children.empty() || !checked_rules_.insert(&node).second || !charge(node, node.children.size())) return;
+    if (node.kind == TreeNodeKind::list) {
+      for (const auto& item : node.children)
         check_rule(*item.second, is_in_evaluator);
       return;
     }
-    if (node.items.size() > 1) return warn(kFlagdRule, node, errors::FlagdSeveralOperators{});
-    const auto& [name, arguments] = node.items.front();
+    if (node.children.size() > 1) return warn(kFlagdRule, node, errors::FlagdSeveralOperators{});
+    const auto& [name, arguments] = node.children.front();
     if (name->text == "$ref") {
       if (is_in_evaluator) return reject(*name, errors::FlagdNestedReference{});
       const TreeNode& evaluator = resolve(node);
@@ -262,37 +262,37 @@ class FlagdLinter {
     }
     if (!contains_word(kConditionOperators, name->text) && !contains_word(kValueOperators, name->text))
       return reject(*name, errors::FlagdUnknownOperator{.name = abbreviate(name->text)});
-    if (arguments->kind != TreeKind::map) check_arguments(*name, *arguments);
+    if (arguments->kind != TreeNodeKind::map) check_arguments(*name, *arguments);
     check_rule(*arguments, is_in_evaluator);
   }
 
   // With wrong arguments, flagd's own operators return null, and log nothing. Arguments that are rules are not known.
   void check_arguments(const TreeNode& name, const TreeNode& arguments) {
-    const auto& items = arguments.items;
+    const auto& items = arguments.children;
     if (!charge(arguments, items.size())) return;
     if (name.text == "sem_ver") {
       const auto is_version = [this](const TreeNode& node) {
-        return node.kind != TreeKind::text || !charge(node) || is_flagd_version(node.text);
+        return node.kind != TreeNodeKind::string || !charge(node) || is_flagd_version(node.text);
       };
       const bool is_valid =
           items.size() == 3 && is_version(*items[0].second) && is_version(*items[2].second) &&
-          (items[1].second->kind == TreeKind::map || contains_word(kVersionComparisons, items[1].second->text));
+          (items[1].second->kind == TreeNodeKind::map || contains_word(kVersionComparisons, items[1].second->text));
       if (!is_valid) warn(kFlagdRule, name, errors::FlagdSemVerArguments{.comparisons = kVersionComparisons});
     } else if (name.text == "starts_with" || name.text == "ends_with") {
       const auto is_text = [](const auto& item) {
-        return item.second->kind == TreeKind::text || item.second->kind == TreeKind::map;
+        return item.second->kind == TreeNodeKind::string || item.second->kind == TreeNodeKind::map;
       };
       if (items.size() != 2 || !std::ranges::all_of(items, is_text))
         warn(kFlagdRule, name, errors::FlagdTextArguments{.name = name.text});
     } else if (name.text == "fractional") {
       const auto is_share = [this](const auto& item) {
         const TreeNode& share = *item.second;
-        if (share.kind != TreeKind::list) return share.kind == TreeKind::map;
-        if (share.items.size() < 2) return share.items.size() == 1;
-        return !charge(*share.items[1].second) || is_flagd_weight(*share.items[1].second);
+        if (share.kind != TreeNodeKind::list) return share.kind == TreeNodeKind::map;
+        if (share.children.size() < 2) return share.children.size() == 1;
+        return !charge(*share.children[1].second) || is_flagd_weight(*share.children[1].second);
       };
       // The first argument may be the value by which users are divided.
-      const bool has_input = !items.empty() && items[0].second->kind != TreeKind::list;
+      const bool has_input = !items.empty() && items[0].second->kind != TreeNodeKind::list;
       const auto shares = items | std::views::drop(has_input ? 1 : 0);
       if (shares.empty() || !std::ranges::all_of(shares, is_share))
         warn(kFlagdRule, name, errors::FlagdFractionalArguments{});
@@ -302,18 +302,18 @@ class FlagdLinter {
   // The results that a rule can have, as far as they are written in it, must be variants of the flag.
   void check_results(const TreeNode& node, const Flag& flag, bool is_in_evaluator) {
     if (!charge(node)) return;
-    if (node.kind == TreeKind::text || node.kind == TreeKind::value) return check_result(node, node.text, flag);
-    if (node.kind == TreeKind::list || node.items.size() > 1)
+    if (node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool) return check_result(node, node.text, flag);
+    if (node.kind == TreeNodeKind::list || node.children.size() > 1)
       return reject(node, errors::FlagdResultNotName{.flag = flag.name});
     const std::string_view name = rule_operator(node);
     if (name.empty()) return;
-    const TreeNode& arguments = *node.items[0].second;
-    const auto& items = arguments.items;
+    const TreeNode& arguments = *node.children[0].second;
+    const auto& items = arguments.children;
     if (name == "$ref") {
       if (!is_in_evaluator) check_results(resolve(node), flag, true);
     } else if (contains_word(kConditionOperators, name)) {
       check_result(node, flag.variants.contains("true") ? "false" : "true", flag);
-    } else if (arguments.kind != TreeKind::list || !charge(arguments, items.size())) {
+    } else if (arguments.kind != TreeNodeKind::list || !charge(arguments, items.size())) {
       return;
     } else if (name == "if" || name == "?:") {
       // condition, result, condition, result, …, and perhaps the result for all others
@@ -323,14 +323,14 @@ class FlagdLinter {
     } else if (name == "fractional") {
       for (const auto& item : items) {
         const TreeNode& share = *item.second;
-        if (share.kind == TreeKind::list && !share.items.empty())
-          check_results(*share.items[0].second, flag, is_in_evaluator);
+        if (share.kind == TreeNodeKind::list && !share.children.empty())
+          check_results(*share.children[0].second, flag, is_in_evaluator);
       }
     }
   }
 
   void check_result(const TreeNode& node, std::string_view result, const Flag& flag) {
-    if (flag.variants.contains(result) || problems_.is_full(Severity::warning, kFlagdVariant)) return;
+    if (flag.variants.contains(result) || problems_.has_reached_limit(Severity::warning, kFlagdVariant)) return;
     warn(
         kFlagdVariant, node,
         errors::FlagdUnknownResult{.flag = flag.name, .name = abbreviate(result), .names = flag.variants_for_message()});
@@ -352,7 +352,7 @@ class FlagdLinter {
   void warn(std::string_view code, const TreeNode& node, const LocalizedMessage& reason) { add(Severity::warning, code, node, reason); }
 
   void add(Severity severity, std::string_view code, const TreeNode& node, const LocalizedMessage& reason) {
-    if (problems_.is_full(severity, code)) return;
+    if (problems_.has_reached_limit(severity, code)) return;
     problems_.add({.severity = severity,
                    .code = code,
                    .offset = node_offset(format_, problems_.content(), node.position),

@@ -1,4 +1,4 @@
-// The lint rules of each format, for check.cc only. Content has no byte order mark and passes check_format(), except
+// The lint rules of each format, for check.cc only. Content has no byte order mark and passes validate_syntax(), except
 // YAML, which is checked in the same pass.
 #pragma once
 

@@ -27,11 +27,11 @@ constexpr std::size_t kMaxCaseProblems = 100;  // each position in TOML takes a 
 class KeyCaseFinder {
  public:
   void visit(const TreeNode& node) {
-    if (node.items.empty() || !visited_.insert(&node).second) return;  // an alias is the same node again
+    if (node.children.empty() || !visited_.insert(&node).second) return;  // an alias is the same node again
     std::vector<std::pair<std::string, std::uint64_t>> keys;           // in lower case, with their places
-    for (const auto& [key, value] : node.items) {
+    for (const auto& [key, value] : node.children) {
       // Numbers, true and null are no texts. The tree has them in one form, so `NO` beside `no` is not found.
-      if (key != nullptr && key->kind == TreeKind::text) keys.emplace_back(to_unicode_lower(key->text), key->position);
+      if (key != nullptr && key->kind == TreeNodeKind::string) keys.emplace_back(to_unicode_lower(key->text), key->position);
       visit(*value);
     }
     std::ranges::sort(keys);
@@ -57,10 +57,10 @@ class KeyCaseFinder {
 
 void lint_key_case(Format format, ProblemCollector& problems) {
   const Rule& rule = format == Format::toml ? kTomlCase : kYamlCase;
-  if (std::ranges::none_of(problems.parsers(), &Parser::is_explicit) || !problems.is_applicable(rule)) return;
+  if (std::ranges::none_of(problems.parsers(), &Parser::is_user_specified) || !problems.is_applicable(rule)) return;
   const DocumentTree tree = parse_document_tree(format, problems.content());
   KeyCaseFinder finder;
-  for (const TreePtr& document : tree.documents)
+  for (const TreeNodePtr& document : tree.documents)
     finder.visit(*document);
   std::vector<std::uint64_t> positions = finder.take();
   if (positions.size() > kMaxCaseProblems) positions.resize(kMaxCaseProblems);

@@ -71,7 +71,7 @@ Result<Parser> resolve_parser(std::string_view spec) {
     return fail(errors::ReaderUnknown{.name = name, .names = names});
   }
   Parser parser = *latest;
-  parser.is_explicit = true;
+  parser.is_user_specified = true;
   if (pos == std::string_view::npos) return parser;
   const std::string_view version = spec.substr(pos + 1);
   const std::size_t dot = version.find('.');
@@ -85,7 +85,7 @@ Result<Parser> resolve_parser(std::string_view spec) {
   for (const Parser& candidate : known_parsers()) {
     if (candidate.name == name && candidate.version.major == *major) {
       parser = candidate;
-      parser.is_explicit = true;
+      parser.is_user_specified = true;
     }
   }
   // For an unknown major version without a minor one, assume the last minor version.

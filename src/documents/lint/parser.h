@@ -20,7 +20,7 @@ struct Parser {
   std::string_view name, display_name;  // "spring-boot", "Spring Boot"
   ParserVersion version;
   std::vector<Format> formats;
-  bool is_explicit = false;  // set for an application, which enables more warnings
+  bool is_user_specified = false;  // set for an application, which enables more warnings
 };
 using Parsers = std::vector<Parser>;
 

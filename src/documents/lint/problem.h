@@ -17,7 +17,7 @@ enum class Severity { note, warning, error };  // a note does not change the ver
 std::string_view to_string(Severity severity) noexcept;
 
 struct Interpretation {
-  std::vector<std::string> parsers;  // "Spring Boot"
+  std::vector<std::string> parser_names;  // "Spring Boot"
   std::string value;                 // a literal, such as `420` or `"0644"`, or one of the words below
 };
 

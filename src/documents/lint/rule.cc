@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kMaxProblems = 1000;
 
 bool applies_to(const ParserQuirk& quirk, const Parser& parser) {
-  return quirk.parser == parser.name && parser.version >= quirk.since_version && parser.version < quirk.before_version;
+  return quirk.parser_name == parser.name && parser.version >= quirk.since_version && parser.version < quirk.before_version;
 }
 
 // nullopt for a literal.
@@ -31,14 +31,14 @@ std::optional<LocalizedMessage> describe_special_value(std::string_view value) {
 }
 
 ErrorValue format_parser_names(const Interpretation& interpretation) {
-  const std::span<const std::string> names = interpretation.parsers;
+  const std::span<const std::string> names = interpretation.parser_names;
   if (names.size() == 1) return names.front();
   return errors::SeveralParsers{.others = names.first(names.size() - 1), .last = names.back()};
 }
 
 LocalizedMessage format_clause(const Interpretation& interpretation, const std::optional<LocalizedMessage>& treated_as) {
   const ErrorValue parsers = format_parser_names(interpretation);
-  const std::size_t count = interpretation.parsers.size();
+  const std::size_t count = interpretation.parser_names.size();
   if (treated_as) return errors::ParsersTreatIt{.parsers = parsers, .count = count, .what = *treated_as};
   if (interpretation.value == kParseRejected) return errors::ParsersRejectIt{.parsers = parsers, .count = count};
   return errors::ParsersReadIt{.parsers = parsers, .count = count, .value = abbreviate(interpretation.value)};
@@ -81,7 +81,7 @@ boost::json::object to_json(const Problem& problem) {
   boost::json::array interpretations;
   for (const Interpretation& interpretation : problem.interpretations) {
     interpretations.push_back(
-        boost::json::object{{"readers", boost::json::value_from(interpretation.parsers)}, {"reads", interpretation.value}});
+        boost::json::object{{"readers", boost::json::value_from(interpretation.parser_names)}, {"reads", interpretation.value}});
   }
   return {{"severity", to_string(problem.severity)},
           {"code", problem.code},
@@ -110,7 +110,7 @@ LocalizedMessage append_interpretations(const LocalizedMessage& summary, const s
 std::optional<LocalizedMessage> describe_literal_interpretation(std::string_view text, const Interpretation& interpretation) {
   if (interpretation.value == kParseRejected || describe_special_value(interpretation.value)) return std::nullopt;
   return errors::ParsersReadText{.parsers = format_parser_names(interpretation),
-                                 .count = interpretation.parsers.size(),
+                                 .count = interpretation.parser_names.size(),
                                  .text = abbreviate(text),
                                  .value = abbreviate(interpretation.value)};
 }
@@ -124,19 +124,19 @@ Problem with_message(Problem problem, const LocalizedMessage& summary, const Loc
 }
 
 void ProblemCollector::add(Problem problem) {
-  if (is_full(problem.severity, problem.code)) return;
+  if (has_reached_limit(problem.severity, problem.code)) return;
   for (Interpretation& interpretation : problem.interpretations)
     interpretation.value = abbreviate(interpretation.value);
   store(std::move(problem));
 }
 
 void ProblemCollector::store(Problem problem) {
-  kinds_.emplace(problem.severity, problem.code);
+  seen_codes_.emplace(problem.severity, problem.code);
   problems_.push_back(std::move(problem));
 }
 
-bool ProblemCollector::is_full(Severity severity, std::string_view code) const {
-  return problems_.size() >= kMaxProblems && kinds_.contains({severity, code});
+bool ProblemCollector::has_reached_limit(Severity severity, std::string_view code) const {
+  return problems_.size() >= kMaxProblems && seen_codes_.contains({severity, code});
 }
 
 bool ProblemCollector::is_applicable(const Rule& rule) const {
@@ -147,7 +147,7 @@ bool ProblemCollector::is_applicable(const Rule& rule) const {
 }
 
 void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<Replacement> fix) {
-  if (is_full(rule.severity, rule.code)) return;
+  if (has_reached_limit(rule.severity, rule.code)) return;
   std::vector<Interpretation> interpretations;
   std::vector<std::optional<LocalizedMessage>> treated_as;
   for (const Parser& parser : parsers_) {
@@ -159,7 +159,7 @@ void ProblemCollector::add(const Rule& rule, std::size_t offset, std::optional<R
         interpretations.push_back({{std::string(parser.display_name)}, std::move(value)});
         treated_as.push_back(quirk.parsed_as);
       } else {
-        it->parsers.emplace_back(parser.display_name);
+        it->parser_names.emplace_back(parser.display_name);
       }
     }
   }

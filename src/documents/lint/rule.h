@@ -16,11 +16,11 @@
 
 namespace cc::lint {
 
-inline constexpr std::nullopt_t kRejected = std::nullopt;
+inline constexpr std::nullopt_t kRejectedByParser = std::nullopt;
 
 struct ParserQuirk {
-  std::string_view parser;
-  std::optional<LocalizedMessage> parsed_as = kRejected;  // what the parser treats it as
+  std::string_view parser_name;
+  std::optional<LocalizedMessage> parsed_as = kRejectedByParser;  // what the parser treats it as
   ParserVersion since_version{}, before_version{9999, 0};
 };
 
@@ -57,7 +57,7 @@ class ProblemCollector {
   void add(Problem problem);
   // Whether further problems of this kind are ignored. The first one of each kind is always kept: it can be an error,
   // or a warning that an environment refuses.
-  bool is_full(Severity severity, std::string_view code) const;
+  bool has_reached_limit(Severity severity, std::string_view code) const;
 
   // Whether one of the parsers is among the rule's exceptions.
   bool is_applicable(const Rule& rule) const;
@@ -73,14 +73,14 @@ class ProblemCollector {
       if (it == groups.end()) {
         groups.push_back({{std::string(parser.display_name)}, std::move(value)});
       } else {
-        it->parsers.emplace_back(parser.display_name);
+        it->parser_names.emplace_back(parser.display_name);
       }
     }
     return groups;
   }
 
   void filter_for_tool(const ToolDetector& tool) { tool.remove_irrelevant_problems(problems_, parsers_.size()); }
-  std::vector<Problem> take() { return std::move(problems_); }
+  std::vector<Problem> take_problems() { return std::move(problems_); }
 
  private:
   void store(Problem problem);
@@ -88,7 +88,7 @@ class ProblemCollector {
   std::string_view content_;
   Parsers parsers_;
   std::vector<Problem> problems_;
-  std::set<std::pair<Severity, std::string_view>> kinds_;  // of `problems_`
+  std::set<std::pair<Severity, std::string_view>> seen_codes_;  // of `problems_`
 };
 
 }  // namespace cc::lint

@@ -16,7 +16,7 @@ namespace {
 const Rule kOldProfileKey{"spring-old-profile-key",
                           errors::LintOldProfileKey{},
                           errors::FixNewProfileKey{},
-                          {{"spring-boot", kRejected, {3, 0}}}};
+                          {{"spring-boot", kRejectedByParser, {3, 0}}}};
 const Rule kProfileExpression{
     "spring-profile-expression", errors::LintProfileExpression{}, errors::FixProfileExpression{}, {{"spring-boot"}}};
 const Rule kProfileInclude{
@@ -31,9 +31,9 @@ struct ProfileKey {
 
 // The key with this path whose value is not a map. Its parts may be nested, or joined by dots.
 std::optional<ProfileKey> find_profile_key(const TreeNode& map, std::string_view path) {
-  if (map.kind != TreeKind::map) return std::nullopt;
-  for (const auto& [key, value] : map.items) {
-    if (key->text == path && value->kind != TreeKind::map) return ProfileKey{key->position, value.get()};
+  if (map.kind != TreeNodeKind::map) return std::nullopt;
+  for (const auto& [key, value] : map.children) {
+    if (key->text == path && value->kind != TreeNodeKind::map) return ProfileKey{key->position, value.get()};
     if (!path.starts_with(key->text) || !path.substr(key->text.size()).starts_with('.')) continue;
     if (auto found = find_profile_key(*value, path.substr(key->text.size() + 1))) return found;
   }
@@ -48,7 +48,7 @@ bool are_profile_expressions(const TreeNode& value) {
       document.profile_expressions.emplace_back(expression);
   };
   add(value.text);
-  for (const auto& item : value.items)
+  for (const auto& item : value.children)
     add(item.second->text);
   return check_profile_expressions(document).has_value();
 }
@@ -62,7 +62,7 @@ void lint_spring_profiles(Format format, ProblemCollector& problems) {
   const auto add = [&](const Rule& rule, const ProfileKey& key) {
     if (++count <= kMaxProfileProblems) problems.add(rule, node_offset(format, content, key.position));
   };
-  for (const TreePtr& document : parse_document_tree(format, content).documents) {
+  for (const TreeNodePtr& document : parse_document_tree(format, content).documents) {
     const auto old = find_profile_key(*document, "spring.profiles");
     if (old) add(kOldProfileKey, *old);
     const auto condition = old ? old : find_profile_key(*document, "spring.config.activate.on-profile");

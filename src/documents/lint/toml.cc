@@ -13,11 +13,11 @@ const Rule kToml11{"toml-1.1",
                    errors::FixOldToml{},
                    {{"tomllib"},
                     {"tomlplusplus"},
-                    {"tomli", kRejected, {}, {2, 4}},
-                    {"go-toml-burntsushi", kRejected, {}, {1, 6}},
-                    {"go-toml", kRejected, {}, {2, 4}},
-                    {"rust-toml", kRejected, {}, {0, 9}},
-                    {"smol-toml", kRejected, {}, {1, 6}}}};
+                    {"tomli", kRejectedByParser, {}, {2, 4}},
+                    {"go-toml-burntsushi", kRejectedByParser, {}, {1, 6}},
+                    {"go-toml", kRejectedByParser, {}, {2, 4}},
+                    {"rust-toml", kRejectedByParser, {}, {0, 9}},
+                    {"smol-toml", kRejectedByParser, {}, {1, 6}}}};
 const Rule kTomlInteger{"toml-large-number", errors::LintTomlInteger{}, errors::FixQuote{}, {{"smol-toml"}}};
 const Rule kTomlLineEnd{
     "toml-line-end",

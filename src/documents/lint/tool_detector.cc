@@ -32,7 +32,7 @@ constexpr std::array kTools = {
     Tool{{"name", 2, true}, {"tags", 2, true}, "PyYAML"},
     Tool{{"name", 2, true}, {"when", 2, true}, "PyYAML"},
 };
-static_assert(2 * kTools.size() <= 32);  // bits of seen_
+static_assert(2 * kTools.size() <= 32);  // bits of seen_keyword_mask_
 
 constexpr std::uint32_t tool_mask(std::size_t tool) {
   return std::uint32_t{3} << (2 * tool);
@@ -44,33 +44,33 @@ bool is_detected(std::size_t tool, std::uint32_t seen) {
 
 }  // namespace
 
-void ToolDetector::on_key(std::string_view text, std::size_t level, bool is_in_list) noexcept {
+void ToolDetector::on_key(std::string_view key, std::size_t depth, bool is_in_list) noexcept {
   const auto matches = [&](const MarkerKey& word) {
-    return word.level == level && word.is_in_list == is_in_list && word.text == text;
+    return word.level == depth && word.is_in_list == is_in_list && word.text == key;
   };
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (matches(kTools[i].first)) seen_ |= std::uint32_t{1} << (2 * i);
-    if (matches(kTools[i].second)) seen_ |= std::uint32_t{2} << (2 * i);
+    if (matches(kTools[i].first)) seen_keyword_mask_ |= std::uint32_t{1} << (2 * i);
+    if (matches(kTools[i].second)) seen_keyword_mask_ |= std::uint32_t{2} << (2 * i);
   }
 }
 
 bool ToolDetector::supports_multiple_documents() const noexcept {
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (is_detected(i, seen_)) return true;
+    if (is_detected(i, seen_keyword_mask_)) return true;
   }
   return false;
 }
 
 bool ToolDetector::parses_y_n_as_boolean() const noexcept {
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (kTools[i].is_go_yaml_2 && is_detected(i, seen_)) return true;
+    if (kTools[i].is_go_yaml_2 && is_detected(i, seen_keyword_mask_)) return true;
   }
   return false;
 }
 
 void ToolDetector::remove_irrelevant_problems(std::vector<Problem>& problems, std::size_t parser_count) const {
   for (std::size_t i = 0; i < kTools.size(); ++i) {
-    if (!is_detected(i, seen_)) continue;
+    if (!is_detected(i, seen_keyword_mask_)) continue;
     std::erase_if(problems, [&](const Problem& problem) {
       if (problem.severity == Severity::error || problem.interpretations.empty() ||
           (kTools[i].is_go_yaml_2 && (problem.code == "yaml-yes-no" || problem.code == "yaml-merge-key")))
@@ -78,8 +78,8 @@ void ToolDetector::remove_irrelevant_problems(std::vector<Problem>& problems, st
       std::size_t count = 0;
       const Interpretation* tool_interpretation = nullptr;
       for (const Interpretation& interpretation : problem.interpretations) {
-        count += interpretation.parsers.size();
-        if (std::ranges::find(interpretation.parsers, kTools[i].parser) != interpretation.parsers.end()) tool_interpretation = &interpretation;
+        count += interpretation.parser_names.size();
+        if (std::ranges::find(interpretation.parser_names, kTools[i].parser) != interpretation.parser_names.end()) tool_interpretation = &interpretation;
       }
       // When the readings of all parsers are listed, the tool's own is the intended one.
       return tool_interpretation == nullptr || (count == parser_count && tool_interpretation->value != kParseRejected);

@@ -14,8 +14,8 @@ namespace cc::lint {
 // Recognises the tool by keys of the document.
 class ToolDetector {
  public:
-  // `level`: 1 for top-level keys, 2 for keys of their values or of list items, …
-  void on_key(std::string_view text, std::size_t level, bool is_in_list) noexcept;
+  // `depth`: 1 for top-level keys, 2 for keys of their values or of list items, …
+  void on_key(std::string_view key, std::size_t depth, bool is_in_list) noexcept;
 
   // Whether the tool uses files with several documents.
   bool supports_multiple_documents() const noexcept;
@@ -27,7 +27,7 @@ class ToolDetector {
   void remove_irrelevant_problems(std::vector<Problem>& problems, std::size_t parser_count) const;
 
  private:
-  std::uint32_t seen_ = 0;  // a bit for each word
+  std::uint32_t seen_keyword_mask_ = 0;  // a bit for each word
 };
 
 }  // namespace cc::lint

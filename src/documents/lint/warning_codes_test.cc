@@ -19,7 +19,7 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
   for (const boost::json::value& item : boost::json::parse(text).as_array()) {
     const boost::json::object& test_case = item.as_object();
     const Format format = *parse_format(std::string_view(test_case.at("format").as_string()));
-    for (const Problem& problem : check(format, std::string_view(test_case.at("content").as_string()))) {
+    for (const Problem& problem : lint_content(format, std::string_view(test_case.at("content").as_string()))) {
       if (problem.severity != Severity::warning) continue;
       ++seen;
       EXPECT_TRUE(std::ranges::binary_search(warning_codes(), problem.code)) << problem.code;
@@ -30,7 +30,7 @@ TEST(WarningCodes, IncludeAllCodesOfTheCases) {
 
 TEST(WarningCodes, IncludeCodesForGivenParsers) {
   const auto code = [](Format format, std::string_view content, std::string_view parser) {
-    return check(format, content, {*resolve_parser(parser)}).at(0).code;
+    return lint_content(format, content, {*resolve_parser(parser)}).at(0).code;
   };
   for (const std::string_view item :
        {code(Format::yaml, "a: 1\nA: 2\n", "go-yaml"), code(Format::toml, "a = 1\nA = 2\n", "go-toml"),

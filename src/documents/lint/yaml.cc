@@ -49,7 +49,7 @@ class YamlLinter : public YamlVisitor {
         content_(problems.content()),
         has_unusual_whitespace_(has_unusual_whitespace(content_)),
         spring_boot_(std::ranges::find(problems.parsers(), "spring-boot", &Parser::name) != problems.parsers().end()),
-        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_explicit)) {}
+        has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)) {}
 
   void on_document(std::size_t offset) override {
     if (++documents_ == 2) second_document_ = offset;
@@ -211,7 +211,7 @@ class YamlLinter : public YamlVisitor {
     if (!node.tag.empty()) return;
     if (text == "<<" && !node.is_key) return problems_.add(kMergeKeyAsValue, pos, values_.make_quoting_fix(text, pos));
     if (text == "=" && node.is_key) return;
-    if (is_possibly_ambiguous(text)) return values_.check(node, pos, key_offset_);
+    if (is_possibly_ambiguous(text)) return values_.check_scalar(node, pos, key_offset_);
     if (text.ends_with('0') && values_.looks_like_version(text, key_offset_)) problems_.add(kTrailingZero, pos);
   }
 
@@ -243,8 +243,8 @@ class YamlLinter : public YamlVisitor {
       } else if (const std::optional<char32_t> character = decode_surrogate_pair(rest)) {
         std::string utf8;
         append_utf8(utf8, *character);
-        problems_.add(kSurrogates, pos + i, Replacement{pos + i, kSurrogatePairLength, utf8});
-        i += kSurrogatePairLength - 2;
+        problems_.add(kSurrogates, pos + i, Replacement{pos + i, kEscapedSurrogatePairLength, utf8});
+        i += kEscapedSurrogatePairLength - 2;
       }
     }
   }
@@ -394,7 +394,7 @@ class YamlLinter : public YamlVisitor {
     const Severity severity =
         are_equivalent_keys(boot, first, text) && are_equivalent_keys(script, first, text) ? Severity::error : Severity::warning;
     constexpr std::string_view kCode = "yaml-same-key";
-    if (problems_.is_full(severity, kCode)) return;
+    if (problems_.has_reached_limit(severity, kCode)) return;
     const LocalizedMessage summary = append_interpretations(errors::LintSameKey{.text = abbreviate(text), .first = abbreviate(first)}, interpretations);
     problems_.add(with_message({.severity = severity, .code = kCode, .offset = pos, .interpretations = std::move(interpretations)}, summary,
                             errors::FixQuoteString{}));

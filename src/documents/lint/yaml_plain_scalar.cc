@@ -294,14 +294,14 @@ std::string interpret_plain_scalar(const Parser& parser, std::string_view text) 
   return interpret_number(*rules, text);
 }
 
-TreePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position) {
+TreeNodePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position) {
   static const Parser boot = *resolve_parser("spring-boot");
   if (!is_possibly_ambiguous(text)) return resolve_plain_scalar(text, position);
   std::string value = interpret_plain_scalar(parser, text);
   if (value == interpret_plain_scalar(boot, text)) return resolve_plain_scalar(text, position);
   const bool is_number = value.find_first_not_of("0123456789+-.e") == std::string::npos;
-  if (is_number || value == "true" || value == "false") return make_value_node(std::move(value), position);
-  return make_text_node(std::string(text), position);
+  if (is_number || value == "true" || value == "false") return make_number_or_bool_node(std::move(value), position);
+  return make_string_node(std::string(text), position);
 }
 
 }  // namespace cc::lint

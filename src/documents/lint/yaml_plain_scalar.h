@@ -17,7 +17,7 @@ bool is_possibly_ambiguous(std::string_view text) noexcept;
 std::string interpret_plain_scalar(const Parser& parser, std::string_view text);
 
 // The scalar as this parser reads it, for read_tree(). Dates are texts.
-TreePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position);
+TreeNodePtr make_scalar_node(const Parser& parser, std::string_view text, std::uint64_t position);
 
 // Whether interpret_plain_scalar() gives the same for both parsers, for every text.
 bool have_same_scalar_rules(const Parser& a, const Parser& b);

@@ -34,12 +34,12 @@ inline const Rule kMergeKey{"yaml-merge-key",
 inline const Rule kMergeNull{"yaml-merge-nothing",
                                 errors::LintMergeNothing{},
                                 errors::FixRemove{},
-                                {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejected, {}, {5, 0}}},
+                                {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
                                 Severity::error};
 inline const Rule kMergeScalar{"yaml-merge-scalar",
                                errors::LintMergeScalar{},
                                errors::FixReferToMapping{},
-                               {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejected, {}, {5, 0}}},
+                               {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"js-yaml", kRejectedByParser, {}, {5, 0}}},
                                Severity::error};
 inline const Rule kMergeKeyAsValue{
     "yaml-merge-text", errors::LintMergeText{}, errors::FixQuote{}, {{"spring-boot"}, {"pyyaml"}}};
@@ -49,7 +49,7 @@ inline const Rule kCollectionKey{"yaml-collection-key",
                                  {{"pyyaml"},
                                   {"go-yaml"},
                                   {"js-yaml", errors::AsObjectString{}, {}, {5, 0}},
-                                  {"js-yaml", kRejected, {5, 0}},
+                                  {"js-yaml", kRejectedByParser, {5, 0}},
                                   {"spring-boot", errors::AsBracketedKey{}}}};
 inline const Rule kAnchorName{
     "yaml-anchor-name", errors::LintAnchorName{}, errors::FixRename{}, {{"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
@@ -93,7 +93,7 @@ inline const Rule kFlowLeadingColon{"yaml-flow-text",
                             errors::FixQuote{},
                             {{"spring-boot"}, {"pyyaml"}, {"go-yaml"}, {"serde_yaml"}}};
 inline const Rule kIndentation{
-    "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejected, {5, 0}}}};
+    "yaml-indentation", errors::LintIndentation{}, errors::FixIndent{}, {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kEscapedSlash{
     "yaml-escaped-slash", errors::LintEscapedSlash{}, errors::FixRemoveBackslash{}, {{"spring-boot"}, {"go-yaml"}}};
 inline const Rule kEscapedApostrophe{
@@ -103,7 +103,7 @@ inline const Rule kSurrogates{
 inline const Rule kCommentWithoutSpace{"yaml-tight-comment",
                                 errors::LintTightComment{},
                                 errors::FixSpaceBeforeComment{},
-                                {{"js-yaml", kRejected, {5, 0}}}};
+                                {{"js-yaml", kRejectedByParser, {5, 0}}}};
 inline const Rule kUnicodeSpace{"yaml-wide-blank", errors::LintWideBlank{}, errors::FixOrdinarySpaces{}};
 inline const Rule kDashWithoutSpace{"yaml-dash", errors::LintDash{}, errors::FixSpaceAfterDash{}};
 inline const Rule kDuplicateProperty{"yaml-same-property",

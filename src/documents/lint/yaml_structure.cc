@@ -38,30 +38,30 @@ std::size_t first_entry(std::string_view content, std::size_t pos) {
 }  // namespace
 
 void YamlStructureLinter::on_node(const YamlNode& node, bool has_anchor_or_tag) {
-  if (node.offset != current_) previous_ = std::exchange(current_, node.offset);
+  if (node.offset != current_offset_) previous_offset_ = std::exchange(current_offset_, node.offset);
   const bool is_map = node.kind == YamlNode::Kind::map;
-  if (!open_.empty() && !open_.back().is_flow) {
+  if (!open_collections_.empty() && !open_collections_.back().is_flow) {
     node.is_key ? check_block_key(node, has_anchor_or_tag) : check_block_value(node, has_anchor_or_tag);
-  } else if (!open_.empty() && open_.back().is_map && is_map && !node.is_key &&
+  } else if (!open_collections_.empty() && open_collections_.back().is_map && is_map && !node.is_key &&
              !content_.substr(skip_anchor_and_tag(content_, node.offset)).starts_with('{')) {
     problems_.add(kNestedOnLine, node.offset);  // {a: : b}
   }
   if (!is_map && node.kind != YamlNode::Kind::list) return;
   const std::size_t column = node.is_in_flow ? 0 : column_at(content_, first_entry(content_, node.offset));
-  open_.push_back({.is_map = is_map, .is_flow = node.is_in_flow, .column = column});
+  open_collections_.push_back({.is_map = is_map, .is_flow = node.is_in_flow, .column = column});
 }
 
 void YamlStructureLinter::check_block_key(const YamlNode& node, bool has_anchor_or_tag) {
-  OpenCollection& map = open_.back();
+  OpenCollection& map = open_collections_.back();
   map.has_omitted_key = node.kind == YamlNode::Kind::null && content_.substr(node.offset).starts_with(':') &&
-                        !content_.substr(previous_, node.offset - previous_).contains('?');
+                        !content_.substr(previous_offset_, node.offset - previous_offset_).contains('?');
   if (has_anchor_or_tag && is_first_on_line(content_, node.offset) && column_at(content_, node.offset) <= map.column &&
       skip_anchor_and_tag_line(content_, node.offset) != node.offset)
     problems_.add(kNotIndented, node.offset);
 }
 
 void YamlStructureLinter::check_block_value(const YamlNode& node, bool has_anchor_or_tag) {
-  const OpenCollection& parent = open_.back();
+  const OpenCollection& parent = open_collections_.back();
   const bool is_block = !node.is_in_flow && (node.kind == YamlNode::Kind::list || node.kind == YamlNode::Kind::map);
   if (is_block && parent.has_omitted_key && !has_anchor_or_tag && !is_first_on_line(content_, node.offset))
     return problems_.add(kNestedOnLine, node.offset);  // : a: b

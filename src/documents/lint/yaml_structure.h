@@ -1,5 +1,5 @@
 // Structures that YAML forbids and nearly all parsers refuse, but yaml-cpp accepts, for lint_yaml(). They are errors of
-// lint and not of check_format(), so that configs that were published with them stay readable.
+// lint and not of validate_syntax(), so that configs that were published with them stay readable.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ class YamlStructureLinter {
   explicit YamlStructureLinter(ProblemCollector& problems) : problems_(problems), content_(problems.content()) {}
 
   void on_node(const YamlNode& node, bool has_anchor_or_tag);  // `has_anchor_or_tag`: an anchor or a tag
-  void on_collection_end() { open_.pop_back(); }
+  void on_collection_end() { open_collections_.pop_back(); }
 
  private:
   struct OpenCollection {
@@ -30,9 +30,9 @@ class YamlStructureLinter {
 
   ProblemCollector& problems_;
   std::string_view content_;
-  std::vector<OpenCollection> open_;
-  std::size_t previous_ = 0;  // offset of the last node before the current offset
-  std::size_t current_ = 0;
+  std::vector<OpenCollection> open_collections_;
+  std::size_t previous_offset_ = 0;  // offset of the last node before the current offset
+  std::size_t current_offset_ = 0;
 };
 
 }  // namespace cc::lint

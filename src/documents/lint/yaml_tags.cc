@@ -21,7 +21,7 @@ const Rule kRareTag{
     "yaml-rare-tag",
     errors::LintRareTag{},
     errors::FixRemoveTag{},
-    {{"js-yaml", kRejected, {5, 0}}, {"serde_yaml", errors::AsUntagged{}}, {"go-yaml", errors::AsString{}}}};
+    {{"js-yaml", kRejectedByParser, {5, 0}}, {"serde_yaml", errors::AsUntagged{}}, {"go-yaml", errors::AsString{}}}};
 const Rule kTagName{"yaml-tag-name", errors::LintTagName{}, errors::FixSpaceAfterTag{}, {}, Severity::error};
 const Rule kTagHandle{"yaml-tag-handle", errors::LintTagHandle{}, errors::FixRemove{}, {}, Severity::error};
 const Rule kTagKind{"yaml-tag-kind",
@@ -46,7 +46,7 @@ const Rule kTaggedNumber{"yaml-tagged-number",
 YamlTagLinter::YamlTagLinter(ProblemCollector& problems)
     : problems_(problems),
       content_(problems.content()),
-      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_explicit)) {}
+      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)) {}
 
 void YamlTagLinter::on_document(std::size_t offset) {
   // Only comments can be between a directive and its document.
@@ -60,14 +60,14 @@ void YamlTagLinter::on_document(std::size_t offset) {
 }
 
 // The tag as written, at `pos` or after the anchor.
-std::string_view YamlTagLinter::tag_source(std::size_t pos) const {
+std::string_view YamlTagLinter::tag_text_at(std::size_t pos) const {
   pos = std::min(content_.find('!', pos), content_.size());
   return content_.substr(pos, content_.find_first_of(" \t\r\n", pos) - pos);
 }
 
 // Returns whether it reported a problem.
-bool YamlTagLinter::report_invalid_name(const YamlNode& node) {
-  const std::string_view source = tag_source(node.offset);
+bool YamlTagLinter::report_if_invalid_name(const YamlNode& node) {
+  const std::string_view source = tag_text_at(node.offset);
   if (source.starts_with("!<")) return false;
   const auto is_invalid = [](char c) { return static_cast<signed char>(c) < 0 || std::string_view("[]{}").contains(c); };
   // yaml-cpp applies the %TAG of one document to the following ones.
@@ -84,30 +84,30 @@ bool YamlTagLinter::report_invalid_name(const YamlNode& node) {
   return true;
 }
 
-void YamlTagLinter::check_value(const YamlNode& node, std::string_view name) {
+void YamlTagLinter::check_value(const YamlNode& node, std::string_view tag_name) {
   const auto count_rejections = [&](const Parsers& parsers) {
     return std::ranges::count_if(
-        parsers, [&](const Parser& parser) { return interpret_tagged_scalar(parser, name, node.text) == kParseRejected; });
+        parsers, [&](const Parser& parser) { return interpret_tagged_scalar(parser, tag_name, node.text) == kParseRejected; });
   };
   if (count_rejections(problems_.parsers()) == 0) return;
   static const Parsers defaults = filter_parsers(Format::yaml, default_parsers());
   const Severity severity = count_rejections(defaults) + 1 >= std::ssize(defaults) ? Severity::error : Severity::warning;
   constexpr std::string_view kCode = "yaml-tag-value";
-  if (problems_.is_full(severity, kCode)) return;
+  if (problems_.has_reached_limit(severity, kCode)) return;
   std::vector<Interpretation> interpretations =
-      problems_.group_interpretations([&](const Parser& parser) { return interpret_tagged_scalar(parser, name, node.text); });
-  const LocalizedMessage summary = append_interpretations(errors::LintTagValue{.text = abbreviate(node.text), .tag = name}, interpretations);
+      problems_.group_interpretations([&](const Parser& parser) { return interpret_tagged_scalar(parser, tag_name, node.text); });
+  const LocalizedMessage summary = append_interpretations(errors::LintTagValue{.text = abbreviate(node.text), .tag = tag_name}, interpretations);
   problems_.add(with_message({.severity = severity, .code = kCode, .offset = node.offset, .interpretations = std::move(interpretations)},
                           summary, errors::FixValueOrTag{}));
 }
 
 void YamlTagLinter::on_node(const YamlNode& node) {
   constexpr std::string_view kCore = "tag:yaml.org,2002:";
-  if (report_invalid_name(node)) return;
+  if (report_if_invalid_name(node)) return;
   if (!node.tag.starts_with(kCore)) {
     if (node.text.empty() && (node.kind == YamlNode::Kind::plain || node.kind == YamlNode::Kind::null))
-      return empty_tags_.push_back(node.offset);
-    if (tags_++ == 0) first_tag_ = node.offset;
+      return empty_tag_offsets_.push_back(node.offset);
+    if (tag_count_++ == 0) first_tag_offset_ = node.offset;
     return;
   }
   const std::string_view name = node.tag.substr(kCore.size());
@@ -127,9 +127,9 @@ void YamlTagLinter::on_node(const YamlNode& node) {
 
 void YamlTagLinter::finish() {
   // A document with several tags is written for a parser that knows them.
-  if (tags_ == 1 || (has_explicit_parsers_ && tags_ > 0)) problems_.add(kTag, first_tag_);
-  if (tags_ < 2 || has_explicit_parsers_) {
-    for (const std::size_t tag : empty_tags_)
+  if (tag_count_ == 1 || (has_explicit_parsers_ && tag_count_ > 0)) problems_.add(kTag, first_tag_offset_);
+  if (tag_count_ < 2 || has_explicit_parsers_) {
+    for (const std::size_t tag : empty_tag_offsets_)
       problems_.add(kEmptyTag, tag);
   }
 }

@@ -19,16 +19,16 @@ class YamlTagLinter {
   void finish();                    // must be called after the last node
 
  private:
-  std::string_view tag_source(std::size_t pos) const;
-  bool report_invalid_name(const YamlNode& node);
-  void check_value(const YamlNode& node, std::string_view name);
+  std::string_view tag_text_at(std::size_t pos) const;
+  bool report_if_invalid_name(const YamlNode& node);
+  void check_value(const YamlNode& node, std::string_view tag_name);
 
   ProblemCollector& problems_;
   std::string_view content_;
   bool has_explicit_parsers_;
   bool has_directive_ = false;            // of the current document
-  std::size_t tags_ = 0, first_tag_ = 0;  // number of tags with a value
-  std::vector<std::size_t> empty_tags_;
+  std::size_t tag_count_ = 0, first_tag_offset_ = 0;  // number of tags with a value
+  std::vector<std::size_t> empty_tag_offsets_;
 };
 
 }  // namespace cc::lint

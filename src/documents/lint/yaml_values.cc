@@ -48,7 +48,7 @@ LocalizedMessage describe_ambiguity(const YamlNode& node, const std::vector<Inte
 YamlValueLinter::YamlValueLinter(ProblemCollector& problems)
     : problems_(problems),
       content_(problems.content()),
-      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_explicit)) {}
+      has_explicit_parsers_(std::ranges::any_of(problems.parsers(), &Parser::is_user_specified)) {}
 
 bool YamlValueLinter::looks_like_version(std::string_view text, std::size_t key_offset) const {
   const std::size_t dot = text.find('.');
@@ -79,9 +79,9 @@ std::optional<Replacement> YamlValueLinter::make_quoting_fix(std::string_view te
   return Replacement{pos, text.size(), fmt::format("\"{}\"", text)};
 }
 
-void YamlValueLinter::check(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
+void YamlValueLinter::check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset) {
   const std::string_view code = ambiguity_code(node.text);
-  if (problems_.is_full(Severity::warning, code)) return;
+  if (problems_.has_reached_limit(Severity::warning, code)) return;
   std::vector<Interpretation> interpretations = problems_.group_interpretations([&](const Parser& parser) { return interpret_plain_scalar(parser, node.text); });
   if (interpretations.size() < 2) return check_coercion(node, pos, std::move(interpretations));
   if (code == "yaml-date" && !has_explicit_parsers_ && is_date_intended(interpretations, key_offset)) return;

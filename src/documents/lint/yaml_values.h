@@ -17,7 +17,7 @@ class YamlValueLinter {
   explicit YamlValueLinter(ProblemCollector& problems);
 
   // `key_offset`: the position of its key, or of itself. requires: is_possibly_ambiguous(node.text)
-  void check(const YamlNode& node, std::size_t pos, std::size_t key_offset);
+  void check_scalar(const YamlNode& node, std::size_t pos, std::size_t key_offset);
   // 1.10 may be a version or a number, depending on its key. 1.0 and 0.50 are the same as both.
   bool looks_like_version(std::string_view text, std::size_t key_offset) const;
   // Puts the text in quotation marks. Nothing unless the document contains it literally.

@@ -20,7 +20,7 @@ const Rule kTabAfterDash{"yaml-tab-value",
 const Rule kTabBetweenBrackets{"yaml-tab-value",
                                errors::LintTabInBrackets{},
                                errors::FixUseSpace{},
-                               {{"spring-boot"}, {"pyyaml"}, {"js-yaml", kRejected, {5, 0}}}};
+                               {{"spring-boot"}, {"pyyaml"}, {"js-yaml", kRejectedByParser, {5, 0}}}};
 const Rule kTabInText{"yaml-tab-text", errors::LintTabInText{}, errors::FixQuote{}, {{"pyyaml"}}};
 const Rule kTabBeforeComment{"yaml-tab-comment",
                              errors::LintTabBeforeComment{},
@@ -30,7 +30,7 @@ const Rule kTabAfterValue{"yaml-tab-end", errors::LintTabAfterValue{}, errors::F
 const Rule kTabIndentation{"yaml-tab-indentation",
                            errors::LintTabIndentation{},
                            errors::FixIndentWithSpaces{},
-                           {{"spring-boot", kRejected, {}, {4, 1}}, {"pyyaml"}}};
+                           {{"spring-boot", kRejectedByParser, {}, {4, 1}}, {"pyyaml"}}};
 const Rule kTabOnLine{"yaml-tab-line",
                       errors::LintTabOnLine{},
                       errors::FixClearLine{},

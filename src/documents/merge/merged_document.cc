@@ -26,14 +26,14 @@ struct DataNode {
   DataScalar name{};
   std::string flat_key{};    // empty in lists
   std::size_t document = 0;  // the last one that has set it
-  TreeKind kind = TreeKind::map;
+  TreeNodeKind kind = TreeNodeKind::map;
   DataScalar value{};
   std::list<DataNode> items{};
 };
 
 class DataMerger {
  public:
-  DataMerger(const FlatKeys& keys, const FlatKeys& resolved_keys) {
+  DataMerger(const FlatKeyValues& keys, const FlatKeyValues& resolved_keys) {
     for (std::size_t i = 0; i < keys.size(); ++i)
       if (keys[i].value != resolved_keys[i].value) replacements_.emplace(keys[i].value, resolved_keys[i].value);
   }
@@ -50,9 +50,9 @@ class DataMerger {
       });
     }
     ++document_;
-    const TreePtr& root = tree_.documents.at(document.document_index);
-    if (is_alone || root->kind == TreeKind::map) return set(root_, root, false);
-    if (root->kind != TreeKind::null) set_member(root_, make_text_node("document"), root, false);
+    const TreeNodePtr& root = tree_.documents.at(document.document_index);
+    if (is_alone || root->kind == TreeNodeKind::map) return set(root_, root, false);
+    if (root->kind != TreeNodeKind::null) set_member(root_, make_string_node("document"), root, false);
   }
 
   // Values that others replace count, too.
@@ -61,41 +61,41 @@ class DataMerger {
   const DataNode& root() const { return root_; }
 
  private:
-  DataScalar to_scalar(const TreePtr& node) const {
+  DataScalar to_scalar(const TreeNodePtr& node) const {
     const auto spelling = unquoted_.find(node);
     if (spelling == unquoted_.end()) return {.text = node->text};
     return {.text = node->text, .unquoted = spelling->second};
   }
 
-  void set(DataNode& node, const TreePtr& from, bool in_list) {
-    const bool was_string = node.kind == TreeKind::text;
-    if (node.kind != TreeKind::map || from->kind != TreeKind::map) clear(node);
+  void set(DataNode& node, const TreeNodePtr& from, bool in_list) {
+    const bool was_string = node.kind == TreeNodeKind::string;
+    if (node.kind != TreeNodeKind::map || from->kind != TreeNodeKind::map) clear(node);
     node.document = document_;
     node.kind = from->kind;
     node.value = to_scalar(from);
-    for (const auto& [name, item] : from->items) {
+    for (const auto& [name, item] : from->children) {
       if (name) {
         set_member(node, name, item, in_list);
       } else {
         set(node.items.emplace_back(), item, true);
       }
     }
-    if (node.kind != TreeKind::text) return;
+    if (node.kind != TreeNodeKind::string) return;
     const auto replaced = has_placeholders_ ? replacements_.find(node.value.text) : replacements_.end();
     const bool is_replaced = replaced != replacements_.end();
     const bool has_no_type = tree_.is_untyped || (is_replaced && node.value.unquoted);
     if (is_replaced) replaced_bytes_ += replaced->second.size();
     if (is_replaced && !is_too_large()) node.value = {.text = std::string(replaced->second)};
-    if (has_no_type && !was_string && is_number_or_boolean(node.value.text)) node.kind = TreeKind::value;
+    if (has_no_type && !was_string && is_number_or_boolean(node.value.text)) node.kind = TreeNodeKind::number_or_bool;
   }
 
-  void set_member(DataNode& map, const TreePtr& name, const TreePtr& from, bool in_list) {
+  void set_member(DataNode& map, const TreeNodePtr& name, const TreeNodePtr& from, bool in_list) {
     DataScalar written = to_scalar(name);
     if (written.unquoted) written.text = *written.unquoted;  // `on:` is not "true"
-    if (name->kind == TreeKind::map || name->kind == TreeKind::list) written.text = format_key_segment(*name);
+    if (name->kind == TreeNodeKind::map || name->kind == TreeNodeKind::list) written.text = format_key_segment(*name);
     if (in_list) return set(map.items.emplace_back(DataNode{.name = std::move(written)}), from, true);
     std::string key = &map == &root_ ? written.text : fmt::format("{}.{}", map.flat_key, written.text);
-    if (from->kind != TreeKind::map && is_legacy_profile_key(key)) return;
+    if (from->kind != TreeNodeKind::map && is_legacy_profile_key(key)) return;
     // In one document, "a.b" and "a": {"b"} are different members.
     const auto known = by_key_.find(key);
     if (known != by_key_.end() && known->second->document != document_) return set(*known->second, from, false);
@@ -103,7 +103,7 @@ class DataMerger {
     by_key_.emplace(added.flat_key, &added);
     set(added, from, false);
     // All its members have replaced values that are written in another way.
-    if (added.items.empty() && !from->items.empty()) {
+    if (added.items.empty() && !from->children.empty()) {
       unindex(added);
       map.items.pop_back();
     }
@@ -129,7 +129,7 @@ class DataMerger {
   std::string_view content_;
   bool has_placeholders_ = true;
   DocumentTree tree_;
-  std::map<TreePtr, std::string> unquoted_;
+  std::map<TreeNodePtr, std::string> unquoted_;
 };
 
 std::string quote_data_string(std::string_view text) {
@@ -138,11 +138,11 @@ std::string quote_data_string(std::string_view text) {
 
 // A scalar, or an empty list or map.
 std::string data_json_value(const DataNode& node) {
-  if (node.kind == TreeKind::null) return "null";
-  if (node.kind == TreeKind::list) return "[]";
-  if (node.kind == TreeKind::map) return "{}";
+  if (node.kind == TreeNodeKind::null) return "null";
+  if (node.kind == TreeNodeKind::list) return "[]";
+  if (node.kind == TreeNodeKind::map) return "{}";
   const std::string& text = node.value.text;
-  return node.kind == TreeKind::value && is_number_or_boolean(text) ? text : quote_data_string(text);
+  return node.kind == TreeNodeKind::number_or_bool && is_number_or_boolean(text) ? text : quote_data_string(text);
 }
 
 void append_data_json(std::string& out, const DataNode& node) {
@@ -150,7 +150,7 @@ void append_data_json(std::string& out, const DataNode& node) {
     out += data_json_value(node);
     return;
   }
-  const bool is_list = node.kind == TreeKind::list;
+  const bool is_list = node.kind == TreeNodeKind::list;
   for (const DataNode& item : node.items) {
     out += &item != &node.items.front() ? ',' : is_list ? '[' : '{';
     if (!is_list) out += quote_data_string(item.name.text) + ":";
@@ -169,7 +169,7 @@ bool keeps_spelling(const DataScalar& scalar) {
 
 std::string data_yaml_value(const DataNode& node) {
   if (keeps_spelling(node.value)) return *node.value.unquoted;
-  if (node.kind == TreeKind::text) return format_yaml_string(node.value.text);
+  if (node.kind == TreeNodeKind::string) return format_yaml_string(node.value.text);
   std::string text = data_json_value(node);
   // YAML 1.1 requires the sign of an exponent.
   if (const std::size_t at = text.find('E'); at != std::string::npos && text[at + 1] != '-') text.insert(at + 1, "+");
@@ -179,7 +179,7 @@ std::string data_yaml_value(const DataNode& node) {
 void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth) {
   for (const DataNode& item : node.items) {
     out.append(2 * depth, ' ');
-    if (node.kind == TreeKind::list) {
+    if (node.kind == TreeNodeKind::list) {
       out += '-';
     } else {
       out += (keeps_spelling(item.name) ? item.name.text : format_yaml_string(item.name.text)) + ":";
@@ -191,8 +191,8 @@ void append_data_yaml(std::string& out, const DataNode& node, std::size_t depth)
 
 }  // namespace
 
-Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeys& keys,
-                                    const FlatKeys& resolved_keys) {
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeyValues& keys,
+                                    const FlatKeyValues& resolved_keys) {
   DataMerger merger(keys, resolved_keys);
   for (const MergeInput& document : std::views::reverse(documents))
     merger.add(document, documents.size() == 1);

@@ -28,7 +28,7 @@ struct MergeInput {
 //
 // Of several documents, one that is not a map becomes the member `document`, as in flat keys. Returns exhausted if the
 // replaced placeholders are too large. requires: flatten() accepts each content
-Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeys& keys = {},
-                                    const FlatKeys& resolved_keys = {});
+Result<std::string> render_merged_document(std::span<const MergeInput> documents, Format output_format, const FlatKeyValues& keys = {},
+                                    const FlatKeyValues& resolved_keys = {});
 
 }  // namespace cc

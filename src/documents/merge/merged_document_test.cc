@@ -45,7 +45,7 @@ TEST(MergedDocument, KeepsTheSpellingOfUnquotedYaml) {
 
 TEST(MergedDocument, GivesOnlyUnquotedPlaceholdersTheTypeOfTheirValue) {
   const std::string yaml = "debug: ${DEBUG:false}\npin: '${PIN:1234}'\n";
-  const FlatKeys keys = flatten(Format::yaml, yaml).value().at(0).keys;
+  const FlatKeyValues keys = flatten_config(Format::yaml, yaml).value().at(0).keys;
   EXPECT_EQ(render_merged_document(std::vector<MergeInput>{{Format::yaml, yaml}}, Format::json, keys,
                             resolve_placeholders(keys).value())
                 .value(),

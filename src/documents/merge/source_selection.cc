@@ -150,7 +150,7 @@ class SourceSelector {
     SourceSelection selection{.documents = {}, .searched_configs = {}, .profiles = profiles_};
     visit_sources(root_, [&](const SourceNode& node) {
       if (node.selected.document == nullptr) {
-        selection.searched_configs.push_back({.address = node.selected.address, .documents_end = selection.documents.size()});
+        selection.searched_configs.push_back({.address = node.selected.address, .document_end_index = selection.documents.size()});
       } else if (is_active(node)) {
         selection.documents.push_back(node.selected);
       }
@@ -170,11 +170,11 @@ class SourceSelector {
 
   // For one pass over the conditions and directives. Their number comes first, because adding their sizes is work, too.
   Result<> charge_document(const FlatDocument& document) {
-    TRYV(charge(kStepsPerName * (document.profile_expressions.size() + document.directives.size())));
+    TRYV(charge(kStepsPerName * (document.profile_expressions.size() + document.import_directives.size())));
     std::size_t steps = 0;
     for (const std::string& expression : document.profile_expressions)
       steps += (expression.size() + 1) * (1 + profiles_.size() / 8);
-    for (const FlatKey& entry : document.directives)
+    for (const FlatKeyValue& entry : document.import_directives)
       steps += entry.key.size() + entry.value.size();
     return charge(steps);
   }
@@ -187,29 +187,29 @@ class SourceSelector {
 
   static Error source_error(const SourceNode& node, Error error) {
     error.code = Code::invalid_argument;
-    return std::move(error).with_context(source_name(node.selected));
+    return std::move(error).with_context(format_source_name(node.selected));
   }
 
   // --- values of directives ---
 
-  const FlatKey* find_key(std::string_view key) {
-    const FlatKey* found = nullptr;
+  const FlatKeyValue* find_key(std::string_view key) {
+    const FlatKeyValue* found = nullptr;
     visit_sources(root_, [&](const SourceNode& node) {
       ++steps_;
       if (found != nullptr || node.selected.document == nullptr) return;
       for (const std::string& expression : node.selected.document->profile_expressions)
         steps_ += (expression.size() + 1) * (1 + profiles_.size() / 8);
       if (steps_ > kMaxDirectiveSteps || !is_active(node)) return;
-      const FlatKeys& keys = node.selected.document->keys;
+      const FlatKeyValues& keys = node.selected.document->keys;
       steps_ += keys.size();
       if (!charge(0)) return;
-      if (const auto at = std::ranges::find(keys, key, &FlatKey::key); at != keys.end()) found = &*at;
+      if (const auto at = std::ranges::find(keys, key, &FlatKeyValue::key); at != keys.end()) found = &*at;
     });
     return charge(found == nullptr ? 0 : found->value.size()) ? found : nullptr;
   }
 
   // Adds the names in one key: "a, b" or an item of a list.
-  Result<> add_names(Names& names, const SourceNode& node, const FlatKey& entry) {
+  Result<> add_names(Names& names, const SourceNode& node, const FlatKeyValue& entry) {
     const auto lookup = [this](std::string_view key) {
       return aborted_ || steps_ > kMaxDirectiveSteps ? nullptr : find_key(key);
     };
@@ -228,7 +228,7 @@ class SourceSelector {
 
   Result<Names> read_names(const SourceNode& node, std::string_view key) {
     Names names;
-    for (const FlatKey& entry : node.selected.document->directives) {
+    for (const FlatKeyValue& entry : node.selected.document->import_directives) {
       if (strip_index(entry.key) == key) TRYV(add_names(names, node, entry));
     }
     return names;
@@ -241,7 +241,7 @@ class SourceSelector {
   // Keeps the groups that are already known.
   Result<> add_groups(Groups& groups, const SourceNode& node) {
     Groups new_groups;
-    for (const FlatKey& entry : node.selected.document->directives) {
+    for (const FlatKeyValue& entry : node.selected.document->import_directives) {
       const std::string_view group = profile_group_name(entry.key);
       if (!group.empty() && !groups.contains(group)) TRYV(add_names(new_groups[std::string(group)], node, entry));
     }
@@ -292,8 +292,8 @@ class SourceSelector {
     if (auto valid = check_profile_expressions(document); !valid) return fail(source_error(node, std::move(valid).error()));
     if (std::ranges::any_of(document.profile_expressions, [](const std::string& expression) { return expression.contains("${"); }))
       return fail(source_error(node, errors::ProfileExpressionHasPlaceholder{}));
-    const bool includes = std::ranges::any_of(document.directives,
-                                              [](const FlatKey& entry) { return strip_index(entry.key) == kIncludeKey; });
+    const bool includes = std::ranges::any_of(document.import_directives,
+                                              [](const FlatKeyValue& entry) { return strip_index(entry.key) == kIncludeKey; });
     if (!includes || !(node.for_profile || (!profiles_known_ && !is_active(node)))) return {};
     return fail(source_error(node, errors::ProfileIncludeNotAllowed{.include_key = kIncludeKey, .group_key = kGroupKey}));
   }
@@ -304,7 +304,7 @@ class SourceSelector {
       return fail(errors::SpringTooManyPossibleConfigs{.limit = kMaxSearchedConfigs});
     }
     TRYV(charge(kStepsPerNode + marker.selected.address.size()));
-    if (marker.selected.address.size() > Limits{}.max_address_bytes()) return false;
+    if (marker.selected.address.size() > SizeLimits{}.max_address_bytes()) return false;
     const auto [known, is_new] = exists_.try_emplace(marker.selected.address, false);
     if (!is_new) return known->second;
     const FlatDocuments* const documents = hidden ? nullptr : lookup_(marker.selected.address);
@@ -370,9 +370,9 @@ class SourceSelector {
       for (const ConfigPrefixes& prefixes : query_.application_prefixes)
         locations.push_back({.prefixes = &prefixes, .stem = config});
     }
-    if (!query_.extra_names.empty()) {
+    if (!query_.extra_config_names.empty()) {
       std::vector<SourceLocation> named;
-      for (const std::string& name : query_.extra_names) {
+      for (const std::string& name : query_.extra_config_names) {
         const auto [stem, extension] = split_extension(name);
         SourceLocation location{&query_.shared_prefixes, std::string(stem), std::string(extension), true};
         named.push_back(location);
@@ -420,7 +420,7 @@ class SourceSelector {
       for (SourceNode& child : node.early_imports)
         TRYV(import_all(child, depth + 1));
     }
-    if (depth > 0 && (!is_active(node) || node.selected.document->directives.empty())) return {};
+    if (depth > 0 && (!is_active(node) || node.selected.document->import_directives.empty())) return {};
     std::vector<SourceNode> loaded;
     TRYV(depth == 0 ? load_requested(loaded) : load_imports(loaded, node));
     if (depth > kMaxImportDepth && !loaded.empty()) {
@@ -449,18 +449,18 @@ class SourceSelector {
 
 }  // namespace
 
-std::optional<std::string_view> source_stem(std::string_view name) {
+std::optional<std::string_view> config_name_stem(std::string_view name) {
   for (const std::string_view extension : kSourceExtensions)
     if (name.ends_with(extension)) return name.substr(0, name.size() - extension.size());
   return std::nullopt;
 }
 
 bool is_main_config(std::string_view name) {
-  const std::optional<std::string_view> stem = source_stem(name);
+  const std::optional<std::string_view> stem = config_name_stem(name);
   return stem && is_main_stem(*stem);
 }
 
-std::vector<std::string> select_extra_names(std::span<const std::string> configs, std::span<const std::string> profiles) {
+std::vector<std::string> select_extra_config_names(std::span<const std::string> configs, std::span<const std::string> profiles) {
   const std::set<std::string_view> active(profiles.begin(), profiles.end());
   std::set<std::string> names, main_names;
   std::set<std::string_view> stems;
@@ -485,15 +485,15 @@ std::vector<std::string> select_extra_names(std::span<const std::string> configs
   return merged;
 }
 
-std::string source_name(const SelectedDocument& selected) {
+std::string format_source_name(const SelectedDocument& selected) {
   return selected.document_count == 1 ? selected.address : fmt::format("{} (document #{})", selected.address, selected.document_index);
 }
 
 Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentLookup& lookup) {
-  return *select_sources_while([](std::size_t) { return true; }, query, lookup);
+  return *select_sources_interruptible([](std::size_t) { return true; }, query, lookup);
 }
 
-std::optional<Result<SourceSelection>> select_sources_while(const ContinuePredicate& should_continue, const SourceQuery& query,
+std::optional<Result<SourceSelection>> select_sources_interruptible(const ContinuePredicate& should_continue, const SourceQuery& query,
                                                             const DocumentLookup& lookup) {
   SourceSelector selector(query, lookup, should_continue);
   Result<SourceSelection> selection = selector.select();
@@ -501,13 +501,13 @@ std::optional<Result<SourceSelection>> select_sources_while(const ContinuePredic
   return selection;
 }
 
-FlatKeys merge_documents(std::span<const FlatDocument* const> documents) {
+FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents) {
   std::set<std::string_view> known, lists;
-  std::vector<FlatKeys> parts;
+  std::vector<FlatKeyValues> parts;
   for (const FlatDocument* document : documents) {
-    FlatKeys& part = parts.emplace_back();
+    FlatKeyValues& part = parts.emplace_back();
     std::vector<std::string_view> new_lists;
-    for (const FlatKey& entry : document->keys) {
+    for (const FlatKeyValue& entry : document->keys) {
       if (is_legacy_profile_key(entry.key)) continue;
       const std::string_view list = enclosing_list_key(entry.key);
       const bool hidden = list.empty() ? lists.contains(entry.key) : lists.contains(list) || known.contains(list);
@@ -517,8 +517,8 @@ FlatKeys merge_documents(std::span<const FlatDocument* const> documents) {
     }
     lists.insert(new_lists.begin(), new_lists.end());
   }
-  FlatKeys keys;
-  for (FlatKeys& part : std::views::reverse(parts))
+  FlatKeyValues keys;
+  for (FlatKeyValues& part : std::views::reverse(parts))
     std::ranges::move(part, std::back_inserter(keys));
   return keys;
 }

@@ -30,21 +30,21 @@ struct SourceQuery {
   std::vector<std::string> config_stems{"application"};  // without profile and extension; the last one wins
   // Whole names in any format, with a lower precedence than `configs`; the last one wins. "db.env" also stands for
   // "db-PROFILE.env". With them, all configs of the shared application are below those of the others.
-  std::vector<std::string> extra_names{};
+  std::vector<std::string> extra_config_names{};
 };
 
 // Whether the default of SourceQuery::configs covers this name: application.yaml, or application-dev.yaml.
 bool is_main_config(std::string_view name);
-// SourceQuery::extra_names for an application with these configs: all but the main ones, in the order of the alphabet. With
+// SourceQuery::extra_config_names for an application with these configs: all but the main ones, in the order of the alphabet. With
 // `profiles`, db-dev.yaml is taken for a profile's variant if there is a config db, or one of an active profile.
-std::vector<std::string> select_extra_names(std::span<const std::string> configs, std::span<const std::string> profiles);
+std::vector<std::string> select_extra_config_names(std::span<const std::string> configs, std::span<const std::string> profiles);
 
 // The documents of the config with this key; null if there is no such config, or if its format has no keys. They must
 // outlive the selection.
 using DocumentLookup = std::function<const FlatDocuments*(const std::string& address)>;
 
 // "db/pool" for "db/pool.yml"; nullopt for a name with an extension that select_sources() does not search for.
-std::optional<std::string_view> source_stem(std::string_view name);
+std::optional<std::string_view> config_name_stem(std::string_view name);
 
 struct SelectedDocument {
   std::string address;  // its key
@@ -52,17 +52,17 @@ struct SelectedDocument {
   std::size_t document_index = 0, document_count = 1;  // its index among the documents of the config, and their count
 };
 // "prod/shop/default/application.yml", with " (document #1)" if the config has several.
-std::string source_name(const SelectedDocument& selected);
+std::string format_source_name(const SelectedDocument& selected);
 
 // Where a config is, or would be, in the order of precedence.
-struct ConfigRank {
+struct ConfigPrecedence {
   std::string address;
-  std::size_t documents_end = 0;  // the number of selected documents that are its own, or win over it
+  std::size_t document_end_index = 0;  // the number of selected documents that are its own, or win over it
 };
 
 struct SourceSelection {
   std::vector<SelectedDocument> documents;  // the first wins
-  std::vector<ConfigRank> searched_configs;         // each key that was searched for, once; the first wins
+  std::vector<ConfigPrecedence> searched_configs;         // each key that was searched for, once; the first wins
   std::vector<std::string> profiles;        // with included ones and the members of groups; the last one wins
 };
 
@@ -73,11 +73,11 @@ Result<SourceSelection> select_sources(const SourceQuery& query, const DocumentL
 // The same with a limit on its work; nullopt as soon as `should_continue` returns false. That is called before each piece of
 // work, with the steps up to its end. A step takes about 5 ns.
 using ContinuePredicate = std::function<bool(std::size_t steps)>;
-std::optional<Result<SourceSelection>> select_sources_while(const ContinuePredicate& should_continue, const SourceQuery& query,
+std::optional<Result<SourceSelection>> select_sources_interruptible(const ContinuePredicate& should_continue, const SourceQuery& query,
                                                             const DocumentLookup& lookup);
 
 // Each key once, with the value of the first document that has it. A list is taken completely from the first document
 // that has items of it. Leaves out `spring.profiles`, with which Spring Boot 3 does not start.
-FlatKeys merge_documents(std::span<const FlatDocument* const> documents);
+FlatKeyValues merge_documents(std::span<const FlatDocument* const> documents);
 
 }  // namespace cc

@@ -16,7 +16,7 @@ using testing::HasSubstr;
 
 class SourceSelectionTest : public testing::Test {
  protected:
-  void put(const std::string& key, std::string_view yaml) { configs[key] = flatten(Format::yaml, yaml).value(); }
+  void put(const std::string& key, std::string_view yaml) { configs[key] = flatten_config(Format::yaml, yaml).value(); }
   Result<SourceSelection> select(std::vector<std::string> profiles) {
     return select_sources(
         {.application_prefixes = {{"shop/"}}, .shared_prefixes = {"all/"}, .profiles = std::move(profiles)},
@@ -26,7 +26,7 @@ class SourceSelectionTest : public testing::Test {
     const SourceSelection selection = select(std::move(profiles)).value();
     std::vector<std::string> names;
     for (const SelectedDocument& entry : selection.documents)
-      names.push_back(source_name(entry));
+      names.push_back(format_source_name(entry));
     return names;
   }
 
@@ -39,7 +39,7 @@ TEST_F(SourceSelectionTest, CountsEachKindOfWork) {
     const DocumentLookup find = [this](const std::string& key) {
       return configs.contains(key) ? &configs.at(key) : nullptr;
     };
-    return select_sources_while([](std::size_t steps) { return steps < 100'000; }, {.application_prefixes = {{"shop/"}}}, find)
+    return select_sources_interruptible([](std::size_t steps) { return steps < 100'000; }, {.application_prefixes = {{"shop/"}}}, find)
         .has_value();
   };
   const auto repeated = [](std::string_view text, int count) {
@@ -59,7 +59,7 @@ TEST_F(SourceSelectionTest, ReadsTheOldProfileKeyAsAConditionAndLeavesItOut) {
   put("shop/application.yml", "db: local\n---\nspring.profiles: dev\ndb: d\n---\nspring.profiles: [prod]\ndb: p\n");
   EXPECT_THAT(names({"dev"}), ElementsAre("shop/application.yml (document #1)", "shop/application.yml (document #0)"));
   const std::vector<const FlatDocument*> prod{select({"prod"})->documents.at(0).document};
-  EXPECT_THAT(merge_documents(prod), ElementsAre(FlatKey{"db", "p"}));
+  EXPECT_THAT(merge_documents(prod), ElementsAre(FlatKeyValue{"db", "p"}));
 }
 
 TEST_F(SourceSelectionTest, AddsIncludedProfilesAndTheMembersOfGroups) {
@@ -115,11 +115,11 @@ TEST_F(SourceSelectionTest, LimitsItsWork) {
 }
 
 TEST(FlatKeyTypes, AreThoseOfTheDocument) {
-  const FlatDocuments documents = flatten(Format::yaml, "[off, 010, -0.5, '7', .inf, ~, [], {}]").value();
-  std::vector<ValueType> types;
-  for (const FlatKey& entry : documents.at(0).keys)
+  const FlatDocuments documents = flatten_config(Format::yaml, "[off, 010, -0.5, '7', .inf, ~, [], {}]").value();
+  std::vector<FlatValueType> types;
+  for (const FlatKeyValue& entry : documents.at(0).keys)
     types.push_back(entry.type);
-  using enum ValueType;
+  using enum FlatValueType;
   EXPECT_THAT(types, ElementsAre(boolean, number, number, text, text, null, empty_list, empty_map));
 }
 

@@ -16,20 +16,20 @@ namespace cc {
 namespace {
 
 // The selected keys, as they are copied. A list is one key if all of it is selected, or if its items are plain values.
-std::vector<std::string> keys_to_copy(const FlatKeys& keys, const KeyMatching::KeyPredicate& is_selected) {
+std::vector<std::string> keys_to_copy(const FlatKeyValues& keys, const KeyMatching::KeyPredicate& is_selected) {
   std::set<std::string_view> mixed_lists, seen;
   std::vector<std::string_view> selected;
-  for (const FlatKey& entry : keys) {
+  for (const FlatKeyValue& entry : keys) {
     if (is_selected(entry)) {
       selected.push_back(entry.key);
     } else {
-      for (const std::size_t at : find_list_indexes(entry.key))
+      for (const std::size_t at : find_list_index_offsets(entry.key))
         mixed_lists.emplace(entry.key.data(), at);
     }
   }
   std::vector<std::string> copied;
   for (std::string_view key : selected) {
-    for (const std::size_t at : find_list_indexes(key)) {
+    for (const std::size_t at : find_list_index_offsets(key)) {
       if (at < key.size() && (!mixed_lists.contains(key.substr(0, at)) || strip_list_indexes(key.substr(at)).empty()))
         key = key.substr(0, at);
     }
@@ -44,7 +44,7 @@ ValuesByKey find_key_or_items(const ValuesByKey& values, const std::string& key)
   ValuesByKey parts;
   const std::string list = key + "[";
   for (auto at = values.lower_bound(list); at != values.end() && at->first.starts_with(list); ++at)
-    if (find_list_index(at->first, key.size()) == key.size()) parts.insert(*at);
+    if (find_list_index_offset(at->first, key.size()) == key.size()) parts.insert(*at);
   return parts;
 }
 
@@ -70,7 +70,7 @@ class EnvironmentKeyClassifier {
         } else if (keeps_rule(rule, key, value)) {
           names.insert(group_name(*values, key));
           if (rules.is_force_promoted(rule, value) || rules.is_force_promoted(key, value)) taken_rules.insert(group_name(*values, key));
-          if (rules.is_locked && rules.is_locked(value)) locked_rules_.insert(group_name(*values, key));
+          if (rules.is_value_hidden && rules.is_value_hidden(value)) locked_rules_.insert(group_name(*values, key));
         }
       }
     }
@@ -127,7 +127,7 @@ class EnvironmentKeyClassifier {
   static Arguments parse_arguments(const ValuesByKey& values, const std::string& list) {
     Arguments arguments;
     for (const auto& [key, value] : find_key_or_items(values, list)) {
-      const std::string_view option = value.contains('=') ? std::string_view() : find_preceding_option(values, key);
+      const std::string_view option = value.contains('=') ? std::string_view() : find_preceding_cli_option(values, key);
       const bool is_argument = key.size() > list.size() && key.find(']', list.size()) == key.size() - 1 &&
                                (value.starts_with('-') || value.contains('=') || !option.empty());
       const std::string name =
@@ -140,13 +140,13 @@ class EnvironmentKeyClassifier {
   // The same for all items of a list, and for all parts of a rule.
   static std::string group_name(const ValuesByKey& values, std::string_view key) {
     const std::string_view rule = enclosing_rule_key(key);
-    return strip_list_indexes(rule.empty() ? classification_key(values, std::string(key)) : std::string(rule));
+    return strip_list_indexes(rule.empty() ? resolve_classification_key(values, std::string(key)) : std::string(rule));
   }
 
   // `display_key`: the name of the key in a preview, where list items have the indexes of the source.
   bool is_specific_value(const ValuesByKey& values, std::string_view key, std::string_view value, std::string_view display_key) const {
-    std::string name = classification_key(values, std::string(key));
-    if (!rules_.environment_specific_keys.evaluate(name).has_value() && rules_.environment_specific_keys.evaluate(key).has_value()) name = key;
+    std::string name = resolve_classification_key(values, std::string(key));
+    if (!rules_.environment_specific_keys.match_verdict(name).has_value() && rules_.environment_specific_keys.match_verdict(key).has_value()) name = key;
     return rules_.is_environment_specific(name, value) || rules_.keep_keys.matches_key_or_list(display_key) || rules_.environment_specific_keys.matches_key_or_list(key);
   }
 
@@ -162,7 +162,7 @@ class EnvironmentKeyClassifier {
   bool keeps_rule(std::string_view rule, std::string_view key, std::string_view value) const {
     return rules_.keep_keys.matches_key_or_list(rule) || rules_.keep_keys.matches_key_or_list(key) || rules_.environment_specific_keys.matches_key_or_list(rule) ||
            rules_.environment_specific_keys.matches_key_or_list(key) ||
-           (rules_.is_environment_specific(key, value) && (rules_.is_secret || (rules_.is_locked && rules_.is_locked(value)) ||
+           (rules_.is_environment_specific(key, value) && (rules_.is_secret || (rules_.is_value_hidden && rules_.is_value_hidden(value)) ||
                                          classify_value(key, value) == ValueKind::secret));
   }
 
@@ -173,11 +173,11 @@ class EnvironmentKeyClassifier {
 };
 
 // Whether the patterns select the key, or another part of its rule in one of the documents.
-std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns& patterns, const FlatKeys& first,
-                                                       const FlatKeys& second) {
+std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns& patterns, const FlatKeyValues& first,
+                                                       const FlatKeyValues& second) {
   std::set<std::string, std::less<>> rules;
-  for (const FlatKeys* keys : {&first, &second})
-    for (const FlatKey& entry : *keys)
+  for (const FlatKeyValues* keys : {&first, &second})
+    for (const FlatKeyValue& entry : *keys)
       if (const std::string_view rule = enclosing_rule_key(entry.key); !rule.empty() && patterns.matches_key_or_list(entry.key))
         rules.emplace(rule);
   return [&patterns, rules = std::move(rules)](std::string_view key) {
@@ -188,7 +188,7 @@ std::function<bool(std::string_view)> make_rule_aware_selector(const KeyPatterns
 // The name of a document may contain that of its environment.
 KeyMatching pair_documents(const FlatDocuments& target, const FlatDocuments& source, const PromotionRules& rules,
                        const Deadline& deadline) {
-  const auto is_ignored = [&](const FlatKey& entry) {
+  const auto is_ignored = [&](const FlatKeyValue& entry) {
     return entry.key != "metadata.name" && rules.refers_to_either_environment(entry.key, entry.value);
   };
   return {target, source, is_ignored, deadline, rules.name_normalizer()};
@@ -207,11 +207,11 @@ bool is_variant_of_removed_flag(const std::string& key, const ValuesByKey& sourc
 
 // The keys of names such as "orders-staging", without indexes. They identify all items of their list, although some are
 // environment-specific.
-std::set<std::string> find_environment_name_members(const FlatKeys& source, const FlatKeys& target,
+std::set<std::string> find_environment_name_members(const FlatKeyValues& source, const FlatKeyValues& target,
                                                   const PromotionRules& rules) {
   std::set<std::string> members;
-  for (const FlatKeys* keys : {&source, &target}) {
-    for (const FlatKey& entry : *keys)
+  for (const FlatKeyValues* keys : {&source, &target}) {
+    for (const FlatKeyValue& entry : *keys)
       if (is_item_identifier_key(entry.key) && !rules.is_environment_specific(entry.key, entry.value) && rules.refers_to_either_environment("", entry.value))
         members.insert(strip_list_indexes(entry.key));
   }
@@ -230,8 +230,8 @@ class TextPromoter {
       : format_(format), config_rules_(rules), rules_(rules), deadline_(deadline) {}
 
   Result<TextPromotionResult> merge(std::string_view source, std::string_view target) {
-    TRY(const FlatDocuments source_documents, flatten(format_, source));
-    TRY(const FlatDocuments target_documents, flatten(format_, target));
+    TRY(const FlatDocuments source_documents, flatten_config(format_, source));
+    TRY(const FlatDocuments target_documents, flatten_config(format_, target));
     const KeyMatching documents = pair_documents(target_documents, source_documents, rules_, deadline_);
     aliased_keys_ = find_aliased_keys(format_, source);
     for (std::size_t i = 0; i < source_documents.size(); ++i) {
@@ -247,36 +247,36 @@ class TextPromoter {
     TRY(out_.content, copy_keys(format_, source, target, copied_, deadline_));
     for (const NewValue& entry : values_) {
       if (deadline_.is_expired()) return fail(errors::WritingValuesTimedOut{});
-      TRY(out_.content, set_key_multiline(format_, out_.content, entry.document, entry.key, entry.value));
+      TRY(out_.content, set_document_value_multiline(format_, out_.content, entry.document, entry.key, entry.value));
     }
     return std::move(out_);
   }
 
  private:
   void select_document_patterns(std::size_t document) {
-    const std::string suffix = document_suffix(document);
+    const std::string suffix = format_document_suffix(document);
     rules_.keep_keys = config_rules_.keep_keys_by_document.contains(suffix) ? config_rules_.keep_keys_by_document.at(suffix) : config_rules_.keep_keys;
-    rules_.take_keys = config_rules_.take_keys_by_document.contains(suffix) ? config_rules_.take_keys_by_document.at(suffix) : config_rules_.take_keys;
+    rules_.overwrite_keys = config_rules_.overwrite_keys_by_document.contains(suffix) ? config_rules_.overwrite_keys_by_document.at(suffix) : config_rules_.overwrite_keys;
   }
 
   // `source_documents` and `target_documents` have one document each.
   void add_document(std::size_t document, const FlatDocuments& source_documents, std::size_t counterpart, const FlatDocuments& target_documents) {
-    const FlatKeys &source = source_documents.front().keys, &target = target_documents.front().keys;
+    const FlatKeyValues &source = source_documents.front().keys, &target = target_documents.front().keys;
     const ValuesByKey source_values = index_by_key(source), target_values = index_by_key(target);
     const auto selects = make_rule_aware_selector(rules_.selected_keys, source, target);
     const auto is_chosen = [&](std::string_view key) { return rules_.selected_keys.empty() || selects(key); };
     const EnvironmentKeyClassifier specific(source_values, target_values, rules_);
-    const auto is_candidate = [&](const FlatKey& entry) { return specific.is_candidate(entry.key, entry.value); };
+    const auto is_candidate = [&](const FlatKeyValue& entry) { return specific.is_candidate(entry.key, entry.value); };
     std::set<std::string_view> target_rules;
-    for (const FlatKey& entry : target)
+    for (const FlatKeyValue& entry : target)
       target_rules.insert(enclosing_rule_key(entry.key));
     const std::set<std::string> names = find_environment_name_members(source, target, rules_);
-    const auto is_ignored = [&](const FlatKey& entry) {
+    const auto is_ignored = [&](const FlatKeyValue& entry) {
       return is_candidate(entry) && !names.contains(strip_list_indexes(entry.key));
     };
     const KeyMatching matching(target_documents, source_documents, is_ignored, deadline_, rules_.name_normalizer());
-    for (const FlatKeys* keys : {&source, &target}) {
-      for (const FlatKey& entry : *keys)
+    for (const FlatKeyValues* keys : {&source, &target}) {
+      for (const FlatKeyValue& entry : *keys)
         for (const std::string_view key : {std::string_view(entry.key), enclosing_rule_key(entry.key)})
           if (!key.empty() && rules_.keep_keys.matches_key_or_list(key)) out_.matched_keep_keys.emplace_back(key);
     }
@@ -297,8 +297,8 @@ class TextPromoter {
       }
       if (!specific.is_specific(key, target_key.value_or(""))) continue;
       const auto keep = [&](const std::string& name, const std::optional<std::string>& from) {
-        copied_.push_back({.target_document = document, .target_key = name, .source_document = from ? counterpart : 0, .source_key = from});
-        out_.kept_keys.push_back(name + document_suffix(document));
+        copied_.push_back({.target_document_index = document, .target_key = name, .source_document_index = from ? counterpart : 0, .source_key = from});
+        out_.kept_keys.push_back(name + format_document_suffix(document));
         unchanged.insert(name);
       };
       const bool is_named = rules_.keep_keys.matches_key_or_list(key) || (!rule.empty() && rules_.keep_keys.matches_key_or_list(rule));
@@ -310,35 +310,35 @@ class TextPromoter {
       } else if (target_key || is_named || (!rule.empty() && target_rules.contains(rule))) {
         keep(key, target_key);
       } else if (!is_placeholder_value(value) && (anchor == aliased_keys_.end() || !decided.contains(anchor->second))) {
-        const bool is_secret = classify_value(classification_key(source_values, key), value) == ValueKind::secret;
-        if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_locked && rules_.is_locked(value))) continue;
-        out_.add_missing(key + document_suffix(document), is_secret ? std::string(kElidedValue) : value);
+        const bool is_secret = classify_value(resolve_classification_key(source_values, key), value) == ValueKind::secret;
+        if (is_unused && !is_secret && !rules_.is_secret && !(rules_.is_value_hidden && rules_.is_value_hidden(value))) continue;
+        out_.add_missing_key(key + format_document_suffix(document), is_secret ? std::string(kElidedValue) : value);
         decided.insert(key);
       }
     }
     for (const std::string& from : keys_to_copy(target, is_candidate)) {
       const std::string key = matching.counterpart_key(KeyMatching::before, 0, from).value_or("");
       const auto is_handled = [&](std::size_t end) { return handled.contains(from.substr(0, end)); };
-      if (key.empty() || find_joined_value(source_values, key) || std::ranges::any_of(find_list_indexes(from), is_handled)) continue;
+      if (key.empty() || find_joined_value(source_values, key) || std::ranges::any_of(find_list_index_offsets(from), is_handled)) continue;
       if (!is_chosen(key) || !specific.is_specific("", from)) continue;
       if (is_variant_of_removed_flag(key, source_values) && !rules_.keep_keys.matches_key_or_list(key)) continue;
-      const auto value = rules_.overrides.find(key + document_suffix(document));
+      const auto value = rules_.overrides.find(key + format_document_suffix(document));
       if (value == rules_.overrides.end() && enclosing_rule_key(key).empty() && rules_.is_force_promoted(key, "")) continue;
       if (value == rules_.overrides.end() || value->second)
-        copied_.push_back({.target_document = document, .target_key = key, .source_document = counterpart, .source_key = from});
-      if (!apply_override(document, key, source_values, target_values)) out_.kept_keys.push_back(key + document_suffix(document));
+        copied_.push_back({.target_document_index = document, .target_key = key, .source_document_index = counterpart, .source_key = from});
+      if (!apply_override(document, key, source_values, target_values)) out_.kept_keys.push_back(key + format_document_suffix(document));
     }
-    for (const FlatKey& entry : source) {
+    for (const FlatKeyValue& entry : source) {
       const auto is_done = [&](std::size_t end) {
         return decided.contains(entry.key.substr(0, end)) || unchanged.contains(entry.key.substr(0, end));
       };
       if (!is_unused && is_chosen(entry.key) && !is_done(entry.key.size()) &&
-          std::ranges::none_of(find_list_indexes(entry.key), is_done))
+          std::ranges::none_of(find_list_index_offsets(entry.key), is_done))
         translate_names(document, entry, counterpart, matching.counterpart_value(KeyMatching::after, 0, entry.key));
     }
     // The user may also give values for other keys.
     for (const auto& [name, unused] : rules_.overrides) {
-      const std::string suffix = document_suffix(document);
+      const std::string suffix = format_document_suffix(document);
       if (out_.overridden_keys.contains(name) || !name.ends_with(suffix)) continue;
       const std::string key = name.substr(0, name.size() - suffix.size());
       if (is_chosen(key) && find_joined_value(source_values, key)) apply_override(document, key, source_values, target_values);
@@ -346,15 +346,15 @@ class TextPromoter {
   }
 
   // For a value that is promoted. `other`: its counterpart in the document `counterpart` of the target, or null.
-  void translate_names(std::size_t document, const FlatKey& entry, std::size_t counterpart, const FlatKey* other) {
+  void translate_names(std::size_t document, const FlatKeyValue& entry, std::size_t counterpart, const FlatKeyValue* other) {
     auto value = rules_.translate_value(entry.key, entry.value, other == nullptr ? std::string_view() : other->value);
     if (value == entry.value) return;
-    std::string name = entry.key + document_suffix(document);
+    std::string name = entry.key + format_document_suffix(document);
     if (rules_.overrides.contains(name) || aliased_keys_.contains({document, entry.key})) return;
     if (!value) {
-      out_.add_missing(std::move(name), entry.value);
+      out_.add_missing_key(std::move(name), entry.value);
     } else if (other != nullptr && value == other->value) {
-      copied_.push_back({.target_document = document, .target_key = entry.key, .source_document = counterpart, .source_key = other->key});
+      copied_.push_back({.target_document_index = document, .target_key = entry.key, .source_document_index = counterpart, .source_key = other->key});
       out_.kept_keys.push_back(std::move(name));
     } else {
       values_.push_back({.document = document, .key = entry.key, .value = *std::move(value)});
@@ -363,12 +363,12 @@ class TextPromoter {
 
   // Uses the value that the user gave for this key. Returns false if there is none.
   bool apply_override(std::size_t document, const std::string& key, const ValuesByKey& source_values, const ValuesByKey& target_values) {
-    const std::string name = key + document_suffix(document);
+    const std::string name = key + format_document_suffix(document);
     const auto override_it = rules_.overrides.find(name);
     if (override_it == rules_.overrides.end()) return false;
     out_.overridden_keys.insert(name);
     if (!override_it->second) {
-      if (find_joined_value(source_values, key)) copied_.push_back({.target_document = document, .target_key = key, .source_key = {}});
+      if (find_joined_value(source_values, key)) copied_.push_back({.target_document_index = document, .target_key = key, .source_key = {}});
       return true;
     }
     std::string value = *override_it->second;
@@ -398,34 +398,34 @@ class TextPromoter {
   PromotionRules rules_;  // of the current document
   const Deadline& deadline_;
   TextPromotionResult out_{};
-  AliasedKeys aliased_keys_;  // of the source
-  std::vector<KeyCopy> copied_;
+  AliasTargetMap aliased_keys_;  // of the source
+  std::vector<KeyCopySpec> copied_;
   std::vector<NewValue> values_;
 };
 
 // Copies the selected keys of `merged` into the text of the target.
 Result<std::string> copy_selected_keys(Format format, std::string_view merged, std::string_view target,
                                      const PromotionRules& rules, const Deadline& deadline) {
-  TRY(const FlatDocuments source_documents, flatten(format, merged));
-  TRY(const FlatDocuments target_documents, flatten(format, target));
+  TRY(const FlatDocuments source_documents, flatten_config(format, merged));
+  TRY(const FlatDocuments target_documents, flatten_config(format, target));
   const KeyMatching documents = pair_documents(target_documents, source_documents, rules, deadline);
-  std::vector<KeyCopy> copied;
+  std::vector<KeyCopySpec> copied;
   for (std::size_t i = 0; i < source_documents.size(); ++i) {
     const auto counterpart = documents.counterpart_document(KeyMatching::after, i);
     const FlatDocuments source_document{source_documents[i]}, old{counterpart ? target_documents[*counterpart] : FlatDocument()};
     const auto selects = make_rule_aware_selector(rules.selected_keys, source_documents[i].keys, old.front().keys);
-    const auto is_chosen = [&](const FlatKey& entry) { return selects(entry.key); };
+    const auto is_chosen = [&](const FlatKeyValue& entry) { return selects(entry.key); };
     const KeyMatching matching(old, source_document, is_chosen, deadline, rules.name_normalizer());
     for (const std::string& key : keys_to_copy(source_documents[i].keys, is_chosen)) {
       const auto other = matching.counterpart_key(KeyMatching::after, 0, key);
       if (!counterpart && (i > 0 || !target_documents.empty())) return fail(errors::TargetLacksDocument{.key = key});
       if (!other) return fail(errors::TargetLacksListItem{.key = key});
-      copied.push_back({.target_document = counterpart.value_or(0), .target_key = *other, .source_document = i, .source_key = key});
+      copied.push_back({.target_document_index = counterpart.value_or(0), .target_key = *other, .source_document_index = i, .source_key = key});
     }
     const ValuesByKey source_values = index_by_key(source_documents[i].keys);
     for (const std::string& key : keys_to_copy(old.front().keys, is_chosen)) {
       const auto other = matching.counterpart_key(KeyMatching::before, 0, key);
-      if (other && !find_joined_value(source_values, *other)) copied.push_back({.target_document = counterpart.value_or(0), .target_key = key, .source_key = {}});
+      if (other && !find_joined_value(source_values, *other)) copied.push_back({.target_document_index = counterpart.value_or(0), .target_key = key, .source_key = {}});
     }
   }
   if (deadline.is_expired()) return fail(errors::CopyingKeysTimedOut{});
@@ -435,19 +435,19 @@ Result<std::string> copy_selected_keys(Format format, std::string_view merged, s
 }  // namespace
 
 bool PromotionRules::is_environment_specific(std::string_view key, std::string_view value) const {
-  if (is_locked && is_locked(value)) return true;
-  if (const auto decided = environment_specific_keys.evaluate(key)) return *decided;
+  if (is_value_hidden && is_value_hidden(value)) return true;
+  if (const auto decided = environment_specific_keys.match_verdict(key)) return *decided;
   return is_secret || classify_value(key, value) != ValueKind::ordinary;
 }
 
 bool PromotionRules::differs_by_environment(std::string_view key, std::string_view source_value,
                                             std::optional<std::string_view> target_value) const {
-  if (environment_specific_keys.evaluate(key) || is_legacy_profile_key(key) || source_value == target_value) return false;
+  if (environment_specific_keys.match_verdict(key) || is_legacy_profile_key(key) || source_value == target_value) return false;
   if (!target_value && key.starts_with("spring.config.activate.")) return false;  // it says where a document applies
-  if (target_value && contain_different_addresses(source_value, *target_value)) {
+  if (target_value && have_different_network_addresses(source_value, *target_value)) {
     // If the addresses only name the environment, the rest of the text is promoted.
     const auto renamed = translate_environment_names(source_value, *target_value, source_environment, target_environment);
-    return !renamed || contain_different_addresses(*renamed, *target_value);
+    return !renamed || have_different_network_addresses(*renamed, *target_value);
   }
   return refers_to_environment(key, source_value, source_environment) && (!target_value || refers_to_environment(key, *target_value, target_environment));
 }
@@ -457,28 +457,28 @@ bool PromotionRules::refers_to_either_environment(std::string_view key, std::str
 }
 
 bool PromotionRules::is_force_promoted(std::string_view key, std::string_view value) const {
-  return take_keys.matches_key_or_list(key) && !(is_locked && is_locked(value));
+  return overwrite_keys.matches_key_or_list(key) && !(is_value_hidden && is_value_hidden(value));
 }
 
 std::optional<std::string> PromotionRules::translate_value(std::string_view key, std::string_view source_value,
                                                             std::string_view target_value) const {
   // The expression of a profile says where a document applies.
-  if (is_legacy_profile_key(key) || key.starts_with("spring.config.activate.") || environment_specific_keys.evaluate(key) ||
+  if (is_legacy_profile_key(key) || key.starts_with("spring.config.activate.") || environment_specific_keys.match_verdict(key) ||
       is_force_promoted(key, source_value) || !enclosing_rule_key(key).empty())
     return std::string(source_value);
   return translate_environment_names(source_value, target_value, source_environment, target_environment);
 }
 
 KeyMatching::NameNormalizer PromotionRules::name_normalizer() const {
-  return [this](const FlatKey& name) {
+  return [this](const FlatKeyValue& name) {
     const bool is_specific = classify_value(name.key, name.value) != ValueKind::ordinary && is_environment_specific(name.key, name.value);
     return is_specific ? std::string() : strip_environment_names(name.value, source_environment, target_environment);
   };
 }
 
-void TextPromotionResult::add_missing(std::string key, std::string source_value) {
+void TextPromotionResult::add_missing_key(std::string key, std::string source_value) {
   missing_keys.push_back(std::move(key));
-  missing_values.push_back(std::move(source_value));
+  missing_key_values.push_back(std::move(source_value));
 }
 
 Result<TextPromotionResult> promote_text(Format format, std::string_view name, std::string_view source,

@@ -179,7 +179,7 @@ TEST(PromoteText, AsksForAnExpressionWhoseNamesTheTargetDoesNotShow) {
   for (const char* target : {"e: up of orders-prod > 1\n", "a: 1\n"})
     EXPECT_THAT(promoted(Format::yaml, kSource, target, by).missing_keys, ElementsAre("e"));
   EXPECT_THAT(promoted(Format::text, kSource, "e: up of orders-prod > 1\n", by).missing_keys, ElementsAre("e"));
-  by.take_keys = KeyPatterns(std::vector<std::string>{"e"});
+  by.overwrite_keys = KeyPatterns(std::vector<std::string>{"e"});
   EXPECT_THAT(promoted(Format::yaml, kSource, "e: up of orders-prod > 1\n", by).missing_keys, IsEmpty());
 }
 
@@ -260,7 +260,7 @@ TEST(PromoteText, PairsElementsAndBlocksLikeListItems) {
     const std::string target = text({{"a", "ap"}, {"b", "bp"}, {"old", "op"}});
     const TextPromotionResult result = promoted(format, text({{"new", "ns"}, {"b", "bs"}, {"a", "as"}}), target, {});
     EXPECT_EQ(result.content, text({{"new", "ns"}, {"b", "bp"}, {"a", "ap"}}));
-    EXPECT_THAT(result.missing_values, ElementsAre("http://ns"));
+    EXPECT_THAT(result.missing_key_values, ElementsAre("http://ns"));
   }
 }
 
@@ -323,9 +323,9 @@ class RandomConfigs {
   explicit RandomConfigs(unsigned seed) : random_(seed) {}
 
   std::string yaml() { return map(0); }
-  static FlatKeys yaml_keys(const std::string& yaml) {
-    const FlatDocuments documents = flatten(Format::yaml, yaml).value();
-    return documents.empty() ? FlatKeys() : documents.front().keys;
+  static FlatKeyValues yaml_keys(const std::string& yaml) {
+    const FlatDocuments documents = flatten_config(Format::yaml, yaml).value();
+    return documents.empty() ? FlatKeyValues() : documents.front().keys;
   }
 
  private:
@@ -365,9 +365,9 @@ class RandomConfigs {
 // Returns each key of both texts with its values.
 std::map<std::string, std::string> flat(Format format, std::string_view content) {
   std::map<std::string, std::string> keys;
-  const FlatDocuments documents = flatten(format, content).value();
+  const FlatDocuments documents = flatten_config(format, content).value();
   for (const FlatDocument& document : documents)
-    for (const FlatKey& key : document.keys)
+    for (const FlatKeyValue& key : document.keys)
       keys.emplace(key.key, key.value);
   return keys;
 }
@@ -376,9 +376,9 @@ std::map<std::string, std::string> flat(Format format, std::string_view content)
 void expect_complete_rows(Format format, std::string_view before, std::string_view after) {
   const auto display_values = [&](std::string_view content) {
     std::map<std::string, std::string> values;
-    const FlatDocuments documents = flatten(format, content).value();
+    const FlatDocuments documents = flatten_config(format, content).value();
     for (const FlatDocument& document : documents)
-      for (const FlatKey& key : document.keys)
+      for (const FlatKeyValue& key : document.keys)
         values.emplace(key.key, format_display_value(format, key));
     return values;
   };
@@ -386,13 +386,13 @@ void expect_complete_rows(Format format, std::string_view before, std::string_vi
   const std::vector<ChangedKey> rows = diff_keys(format, before, format, after).value();
   for (const ChangedKey& row : rows) {
     values.erase(row.key);
-    for (const FlatKey& part : row.item_values)
+    for (const FlatKeyValue& part : row.item_values)
       values.erase(part.key);
   }
   for (const ChangedKey& row : rows) {
     if (!row.after) continue;
-    if (row.kind == ChangedKey::Kind::value) values[row.key] = *row.after;
-    for (const FlatKey& part : row.item_values)
+    if (row.kind == ChangedKey::Kind::value_changed) values[row.key] = *row.after;
+    for (const FlatKeyValue& part : row.item_values)
       values[part.key] = format_display_value(format, part);
   }
   EXPECT_EQ(values, display_values(after));
@@ -410,7 +410,7 @@ bool holds(Format format, const std::string& source, const std::string& target) 
     const auto source_value = from.find(key), target_value = target_keys.find(key);
     if (!stays.matches_key_or_list(key)) {
       EXPECT_TRUE(source_value != from.end() && source_value->second == value) << key;
-    } else if (target_value != target_keys.end() && find_list_index(key) == std::string::npos) {
+    } else if (target_value != target_keys.end() && find_list_index_offset(key) == std::string::npos) {
       EXPECT_EQ(target_value->second, value) << key;
     }
   }
@@ -430,7 +430,7 @@ TEST(PromoteText, LeavesOnlyEnvironmentSpecificDifferences) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     RandomConfigs random(seed);
     const std::string source = random.yaml(), target = random.yaml();
-    const FlatKeys from = random.yaml_keys(source), target_keys = random.yaml_keys(target);
+    const FlatKeyValues from = random.yaml_keys(source), target_keys = random.yaml_keys(target);
     refused += holds(Format::yaml, source, target) ? 0 : 1;
     refused += holds(Format::json, to_nested_json(from), to_nested_json(target_keys)) ? 0 : 1;
     refused += holds(Format::properties, format_properties(from), format_properties(target_keys)) ? 0 : 1;

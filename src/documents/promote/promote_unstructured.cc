@@ -40,11 +40,11 @@ ValueRuns find_value_runs(Format format, std::string_view content, const Promoti
     const bool is_specific = rules.is_environment_specific(key, value.value) || rules.keep_keys.matches_key_or_list(key);
     if (!runs.empty() && is_specific && runs.back().is_specific && runs.back().key == key &&
         runs.back().combined.indexed_scope == value.indexed_scope &&
-        runs.back().combined.entry.data() + runs.back().combined.entry.size() == value.entry.data()) {
+        runs.back().combined.entry_text.data() + runs.back().combined.entry_text.size() == value.entry_text.data()) {
       TextValue& combined = runs.back().combined;
-      combined.raw = join_views(combined.raw, value.raw);
+      combined.raw_value = join_views(combined.raw_value, value.raw_value);
       combined.value = join_views(combined.value, value.value);
-      combined.entry = join_views(combined.entry, value.entry);
+      combined.entry_text = join_views(combined.entry_text, value.entry_text);
     } else {
       runs.push_back({.combined = std::move(value), .key = std::move(key), .is_specific = is_specific});
     }
@@ -64,10 +64,10 @@ class UnstructuredPromoter {
 
   TextPromotionResult merge(const Deadline& deadline) {
     const std::array<FlatDocuments, 2> flat = to_flat_documents();
-    const auto is_ignored = [&](const FlatKey& entry) { return !run_by_key_.at(&entry)->is_identifier; };
+    const auto is_ignored = [&](const FlatKeyValue& entry) { return !run_by_key_.at(&entry)->is_identifier; };
     const KeyMatching matching(flat[KeyMatching::before], flat[KeyMatching::after], is_ignored, deadline);
-    for (const FlatKey& entry : flat[KeyMatching::after].front().keys)
-      if (const FlatKey* const other = matching.counterpart_value(KeyMatching::after, 0, entry.key))
+    for (const FlatKeyValue& entry : flat[KeyMatching::after].front().keys)
+      if (const FlatKeyValue* const other = matching.counterpart_value(KeyMatching::after, 0, entry.key))
         link(*run_by_key_.at(&entry), *run_by_key_.at(other));
     for (ValueRun& run : source_runs_)
       if (!run.is_specific) translate_names(run);
@@ -111,7 +111,7 @@ class UnstructuredPromoter {
     std::array<FlatDocuments, 2> flat{FlatDocuments(1), FlatDocuments(1)};
     for (const KeyMatching::Side side : {KeyMatching::before, KeyMatching::after}) {
       std::map<std::string, std::size_t> counts;
-      FlatKeys& keys = flat[side].front().keys;
+      FlatKeyValues& keys = flat[side].front().keys;
       keys.reserve(sides[side]->size());  // run_by_key_ points into it
       for (ValueRun& run : *sides[side]) {
         std::string key = run.combined.indexed_scope + run.combined.name;
@@ -181,21 +181,21 @@ class UnstructuredPromoter {
     if (other != nullptr) before = other->combined.value;
     if (const auto override_it = rules_.overrides.find(run.key); override_it != rules_.overrides.end()) {
       out_.overridden_keys.insert(run.key);
-      if (!override_it->second) return edits_.push_back({run.combined.entry, ""});
+      if (!override_it->second) return edits_.push_back({run.combined.entry_text, ""});
       std::string text = *override_it->second;
       for (const std::string& old : {value, before.value_or("")})
         if (rules_.encode_override && text == *override_it->second) text = rules_.encode_override(old, text);
-      edits_.push_back({run.combined.raw, format_replacement(format_, run.combined, text)});
+      edits_.push_back({run.combined.raw_value, format_replacement_value(format_, run.combined, text)});
     } else if (rules_.is_force_promoted(run.key, value)) {
       return;
     } else if (other != nullptr) {
-      edits_.push_back({run.combined.raw, std::string(other->combined.raw)});
+      edits_.push_back({run.combined.raw_value, std::string(other->combined.raw_value)});
       out_.kept_keys.push_back(run.key);
     } else if (rules_.keep_keys.matches_key_or_list(run.key)) {
-      edits_.push_back({run.combined.entry, ""});
+      edits_.push_back({run.combined.entry_text, ""});
       out_.kept_keys.push_back(run.key);
     } else if (!is_placeholder_value(value)) {
-      out_.add_missing(run.key, value);
+      out_.add_missing_key(run.key, value);
     }
   }
 
@@ -210,7 +210,7 @@ class UnstructuredPromoter {
       const auto parent = matching.counterpart_key(KeyMatching::before, 0, run.combined.indexed_scope);
       const auto anchor = parent ? anchors.find(*parent) : anchors.end();
       if (anchor == anchors.end() || replaced_.contains(run.key) || rules_.is_force_promoted(run.key, run.combined.value)) continue;
-      const std::string_view before = anchor->second->combined.entry, entry = run.combined.entry;
+      const std::string_view before = anchor->second->combined.entry_text, entry = run.combined.entry_text;
       const bool needs_newline = format_ != Format::xml && !entry.starts_with('\n') && !entry.starts_with('\r');
       edits_.push_back({before.substr(before.size()), (needs_newline ? "\n" : "") + std::string(entry)});
       out_.kept_keys.push_back(run.key);
@@ -221,7 +221,7 @@ class UnstructuredPromoter {
   const PromotionRules& rules_;
   std::string_view source_;
   ValueRuns source_runs_, target_runs_;
-  std::map<const FlatKey*, ValueRun*> run_by_key_;
+  std::map<const FlatKeyValue*, ValueRun*> run_by_key_;
   std::set<std::string> repeated_;  // keys that occur several times in one element or block
   std::set<std::string> replaced_;  // keys whose values in the target give way to those that the user sets
   std::vector<Edit> edits_;
@@ -244,14 +244,14 @@ TextPromotionResult promote_unstructured(Format format, std::string_view name, s
   }
   const bool is_credential =
       rules.is_secret || is_credential_file(name, source) || (target && is_credential_file(name, *target));
-  if (result.matched_keep_keys.empty() && !rules.environment_specific_keys.evaluate(name).value_or(is_credential))
+  if (result.matched_keep_keys.empty() && !rules.environment_specific_keys.match_verdict(name).value_or(is_credential))
     return UnstructuredPromoter(format, source, target.value_or(""), rules).merge(deadline);
   if (rules.is_force_promoted(name, source)) return result;
   if (target) {
     result.content = *target;
     result.kept_keys.push_back(key);
   } else if (result.matched_keep_keys.empty()) {
-    result.add_missing(key, std::string(kElidedValue));
+    result.add_missing_key(key, std::string(kElidedValue));
   } else {
     result.is_omitted = true;
   }

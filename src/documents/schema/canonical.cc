@@ -30,8 +30,8 @@ void append_text(std::string& out, std::string_view text) {
 
 void append_members(std::string& out, const TreeNode& node) {
   std::vector<std::string> members;
-  members.reserve(node.items.size());
-  for (const auto& [key, value] : node.items) {
+  members.reserve(node.children.size());
+  for (const auto& [key, value] : node.children) {
     std::string& member = members.emplace_back();
     append_text(member, key_name(*key).value_or("?"));
     append(member, *value);
@@ -54,27 +54,27 @@ void append_number(std::string& out, const TreeNode& node, double number) {
 
 void append(std::string& out, const TreeNode& node) {
   switch (node.kind) {
-    case TreeKind::text:
+    case TreeNodeKind::string:
       out += 's';
       append_text(out, node.text);
       break;
-    case TreeKind::value:
+    case TreeNodeKind::number_or_bool:
       if (const auto number = to_number(node)) {
         append_number(out, node, *number);
       } else {
         out += node.text == "true" ? 't' : 'f';
       }
       break;
-    case TreeKind::null:
+    case TreeNodeKind::null:
       out += '0';
       break;
-    case TreeKind::list:
+    case TreeNodeKind::list:
       out += '[';
-      for (const auto& [unused, value] : node.items)
+      for (const auto& [unused, value] : node.children)
         append(out, *value);
       out += ']';
       break;
-    case TreeKind::map:
+    case TreeNodeKind::map:
       out += '{';
       append_members(out, node);
       out += '}';
@@ -85,7 +85,7 @@ void append(std::string& out, const TreeNode& node) {
 }  // namespace
 
 std::optional<double> to_number(const TreeNode& node) {
-  if (node.kind != TreeKind::value || node.text == "true" || node.text == "false") return std::nullopt;
+  if (node.kind != TreeNodeKind::number_or_bool || node.text == "true" || node.text == "false") return std::nullopt;
   double number = 0;
   const char* const end = node.text.data() + node.text.size();
   const auto [stopped, error] = std::from_chars(node.text.data(), end, number);
@@ -97,15 +97,15 @@ bool is_integer(const TreeNode& node, double number) {
   return is_integer_literal(node.text) || (std::isfinite(number) && std::trunc(number) == number);
 }
 
-std::string canonicalize(const TreeNode& node) {
+std::string to_canonical_string(const TreeNode& node) {
   std::string out;
   append(out, node);
   return out;
 }
 
 std::optional<std::string_view> key_name(const TreeNode& key) {
-  if (key.kind == TreeKind::list || key.kind == TreeKind::map) return std::nullopt;
-  return key.kind == TreeKind::null ? std::string_view("null") : std::string_view(key.text);
+  if (key.kind == TreeNodeKind::list || key.kind == TreeNodeKind::map) return std::nullopt;
+  return key.kind == TreeNodeKind::null ? std::string_view("null") : std::string_view(key.text);
 }
 
 }  // namespace cc::schema

@@ -13,7 +13,7 @@ namespace cc::schema {
 std::optional<double> to_number(const TreeNode& node);
 bool is_integer(const TreeNode& node, double number);
 
-std::string canonicalize(const TreeNode& node);
+std::string to_canonical_string(const TreeNode& node);
 
 // The name of a key in an object; nullopt for a list or a map as key, which is possible in YAML.
 std::optional<std::string_view> key_name(const TreeNode& key);

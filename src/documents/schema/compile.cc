@@ -130,7 +130,7 @@ class Compiler {
       out.push_back(child(value->get_array()[i], keyword, std::to_string(i)));
     return {};
   }
-  Result<> read(std::string_view keyword, Subschema::Size& out) const {
+  Result<> read(std::string_view keyword, Subschema::SizeLimit& out) const {
     const json::value* const value = member(keyword);
     if (value == nullptr) return {};
     const double number = value->is_number() ? value->to_number<double>() : -1;
@@ -213,7 +213,7 @@ class Compiler {
         if (known == 0) {
           return invalid_keyword_error("type", errors::KeywordTakesTypes{});
         }
-        out.types |= known;
+        out.type_mask |= known;
       }
     }
     if (const json::value* const values = member("enum")) {
@@ -242,7 +242,7 @@ class Compiler {
     out.has_enum = true;
     for (const json::value& value : values) {
       const std::string text = json::serialize(value);
-      out.enum_values.emplace_back(canonicalize(*parse_json_tree(text)), escape_unprintable(text, 80));
+      out.enum_values.emplace_back(to_canonical_string(*parse_json_tree(text)), escape_unprintable(text, 80));
     }
   }
 
@@ -347,8 +347,8 @@ class Compiler {
 
 }  // namespace
 
-Result<Subschemas> compile(std::string_view text) {
-  TRYV(check_format(Format::json, text));
+Result<Subschemas> compile_schema(std::string_view text) {
+  TRYV(validate_syntax(Format::json, text));
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   json::parse_options options;
   options.max_depth = 200;

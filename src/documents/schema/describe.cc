@@ -7,17 +7,17 @@
 
 namespace cc::schema {
 
-std::uint8_t type_mask(const TreeNode& node) {
+std::uint8_t compute_type_mask(const TreeNode& node) {
   switch (node.kind) {
-    case TreeKind::text:
+    case TreeNodeKind::string:
       return kString;
-    case TreeKind::null:
+    case TreeNodeKind::null:
       return kNull;
-    case TreeKind::list:
+    case TreeNodeKind::list:
       return kArray;
-    case TreeKind::map:
+    case TreeNodeKind::map:
       return kObject;
-    case TreeKind::value:
+    case TreeNodeKind::number_or_bool:
       break;
   }
   const auto number = to_number(node);
@@ -25,10 +25,10 @@ std::uint8_t type_mask(const TreeNode& node) {
   return is_integer(node, *number) ? kInteger : kNumber;
 }
 
-Excerpt make_excerpt(const TreeNode& node) {
+ValueExcerpt make_excerpt(const TreeNode& node) {
   constexpr std::size_t kMaxBytes = 80;
   return {.kind = node.kind,
-          .text = node.kind == TreeKind::text ? escape_unprintable(node.text, kMaxBytes, "\"\\") : node.text.substr(0, kMaxBytes)};
+          .text = node.kind == TreeNodeKind::string ? escape_unprintable(node.text, kMaxBytes, "\"\\") : node.text.substr(0, kMaxBytes)};
 }
 
 LocalizedMessage describe_path(std::string_view path) {
@@ -36,26 +36,26 @@ LocalizedMessage describe_path(std::string_view path) {
   return errors::ViolatingPath{.path = path};
 }
 
-LocalizedMessage describe(const Excerpt& value) {
+LocalizedMessage describe_excerpt(const ValueExcerpt& value) {
   switch (value.kind) {
-    case TreeKind::text:
+    case TreeNodeKind::string:
       return errors::DescribedText{.text = value.text};
-    case TreeKind::null:
+    case TreeNodeKind::null:
       return describe_types(kNull);
-    case TreeKind::list:
+    case TreeNodeKind::list:
       return describe_types(kArray);
-    case TreeKind::map:
+    case TreeNodeKind::map:
       return describe_types(kObject);
-    case TreeKind::value:
+    case TreeNodeKind::number_or_bool:
       break;
   }
   return errors::DescribedLiteral{.text = value.text};
 }
 
-LocalizedMessage describe_types(std::uint8_t types) {
+LocalizedMessage describe_types(std::uint8_t type_mask) {
   std::vector<LocalizedMessage> names;
-  const auto add = [&](Type type, LocalizedMessage name) {
-    if ((types & type) != 0) names.push_back(std::move(name));
+  const auto add = [&](JsonType type, LocalizedMessage name) {
+    if ((type_mask & type) != 0) names.push_back(std::move(name));
   };
   add(kNumber, errors::DescribedNumber{});
   if (names.empty()) add(kInteger, errors::DescribedInteger{});
@@ -70,7 +70,7 @@ LocalizedMessage describe_types(std::uint8_t types) {
   return errors::DescribedTypes{.others = names, .last = last};
 }
 
-LocalizedMessage describe_values(const std::vector<std::pair<std::string, std::string>>& values) {
+LocalizedMessage describe_enum_values(const std::vector<std::pair<std::string, std::string>>& values) {
   constexpr std::size_t kMaxListed = 10;
   if (values.empty()) return errors::DescribedNoValue{};
   if (values.size() == 1) return errors::DescribedLiteral{.text = values.front().second};

@@ -12,23 +12,23 @@
 
 namespace cc::schema {
 
-std::uint8_t type_mask(const TreeNode& node);  // as Subschema::types
+std::uint8_t compute_type_mask(const TreeNode& node);  // as Subschema::type_mask
 
 // The part of a value that a message shows.
-struct Excerpt {
-  TreeKind kind = TreeKind::value;
+struct ValueExcerpt {
+  TreeNodeKind kind = TreeNodeKind::number_or_bool;
   std::string text;
 };
-Excerpt make_excerpt(const TreeNode& node);
+ValueExcerpt make_excerpt(const TreeNode& node);
 
 // `server.port`; `the document` if `path` is empty
 LocalizedMessage describe_path(std::string_view path);
 // `"eighty"`, `8080`, `an object`
-LocalizedMessage describe(const Excerpt& value);
+LocalizedMessage describe_excerpt(const ValueExcerpt& value);
 // `an integer or a string`. requires: types != 0
-LocalizedMessage describe_types(std::uint8_t types);
+LocalizedMessage describe_types(std::uint8_t type_mask);
 // `"a"`, `one of "a", "b"`. `values`: see Subschema.
-LocalizedMessage describe_values(const std::vector<std::pair<std::string, std::string>>& values);
+LocalizedMessage describe_enum_values(const std::vector<std::pair<std::string, std::string>>& values);
 
 // Whether the text is a placeholder or encrypted, so that its value is unknown: `${PORT:8080}`, `{cipher}…`,
 // `SEALED(…)`.

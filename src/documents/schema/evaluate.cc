@@ -32,8 +32,8 @@ constexpr std::uint64_t kMaxCharComparisons = 100'000'000;
 class MemberIndex {
  public:
   explicit MemberIndex(const TreeNode& node) {
-    names_.reserve(node.items.size());
-    for (const auto& [key, unused] : node.items) {
+    names_.reserve(node.children.size());
+    for (const auto& [key, unused] : node.children) {
       if (const auto name = key_name(*key)) names_.push_back(*name);
     }
     std::ranges::sort(names_);
@@ -45,57 +45,57 @@ class MemberIndex {
 };
 
 bool has_opaque_value(const TreeNode& node) {
-  if (node.kind == TreeKind::text) return is_opaque_value(node.text);
-  return std::ranges::any_of(node.items, [](const auto& item) { return has_opaque_value(*item.second); });
+  if (node.kind == TreeNodeKind::string) return is_opaque_value(node.text);
+  return std::ranges::any_of(node.children, [](const auto& item) { return has_opaque_value(*item.second); });
 }
 
 class Evaluator : ViolationCollector {
  public:
-  Evaluator(const DocumentTree& tree, bool include_values, Budget& budget)
-      : ViolationCollector(include_values, budget.steps), budget_(budget), is_untyped_(tree.is_untyped) {}
+  Evaluator(const DocumentTree& tree, bool include_values, EvaluationBudget& budget)
+      : ViolationCollector(include_values, budget.steps_used), budget_(budget), is_untyped_(tree.is_untyped) {}
 
   // `only_values`: ignores required keys and keywords that combine schemas.
   void check_document(const Subschema& schema, const TreeNode& root, bool only_values) {
     only_values_ = only_values;
-    if (!check(schema, {.node = &root, .key_position = root.position}) && findings_.empty())
+    if (!check(schema, {.node = &root, .key_position = root.position}) && violations_.empty())
       report(root.position, make_error_factory<errors::ViolationOfSchema>());
   }
 
   std::vector<Violation> violations() const {
-    if (steps_ > kMaxSteps) return {{.position = 0, .error = errors::ViolationCheckTooLong{}}};
+    if (steps_used_ > kMaxEvaluationSteps) return {{.position = 0, .error = errors::ViolationCheckTooLong{}}};
     if (too_deep_) return {{.position = 0, .error = errors::ViolationTooDeep{}}};
     std::vector<Violation> result;
-    result.reserve(findings_.size());
-    for (const Finding& finding : findings_)
+    result.reserve(violations_.size());
+    for (const PendingViolation& finding : violations_)
       result.push_back(to_violation(finding));
     return result;
   }
 
  private:
   // Whether the value satisfies the schema. Collects no violations.
-  bool satisfies(const Subschema& schema, const Instance& instance) {
-    Findings* const before = std::exchange(sink_, nullptr);
+  bool satisfies(const Subschema& schema, const InstanceNode& instance) {
+    PendingViolations* const before = std::exchange(sink_, nullptr);
     const bool done = check(schema, instance);
     sink_ = before;
     return done;
   }
   // The same, but adds the violations to `violations` if violations are collected.
-  bool satisfies(const Subschema& schema, const Instance& instance, Findings& violations) {
+  bool satisfies(const Subschema& schema, const InstanceNode& instance, PendingViolations& violations) {
     if (!is_collecting()) return check(schema, instance);
-    Findings* const before = std::exchange(sink_, &violations);
+    PendingViolations* const before = std::exchange(sink_, &violations);
     const bool done = check(schema, instance);
     sink_ = before;
     return done;
   }
 
   // Like satisfies(), but nullopt if the value satisfies the schema only because it contains unknown values.
-  std::optional<bool> try_evaluate(const Subschema& schema, const Instance& instance) {
+  std::optional<bool> try_evaluate(const Subschema& schema, const InstanceNode& instance) {
     const std::size_t unknown = unknown_;
     if (!satisfies(schema, instance)) return false;
     return unknown_ == unknown ? std::optional(true) : std::nullopt;
   }
 
-  void charge_text(std::string_view text) { charge(1 + text.size() / kBytesPerStep); }
+  void charge_text(std::string_view text) { charge_steps(1 + text.size() / kBytesPerStep); }
 
   // --- applying schemas ---
 
@@ -111,34 +111,34 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool check(const Subschema& schema, const Instance& instance) {
-    charge(1);
-    if (steps_ >= next_deadline_check_) {
-      if (budget_.deadline.is_expired()) charge(kMaxSteps);
-      next_deadline_check_ = steps_ + kStepsPerDeadlineCheck;
+  bool check(const Subschema& schema, const InstanceNode& instance) {
+    charge_steps(1);
+    if (steps_used_ >= next_deadline_check_) {
+      if (budget_.deadline.is_expired()) charge_steps(kMaxEvaluationSteps);
+      next_deadline_check_ = steps_used_ + kStepsPerDeadlineCheck;
     }
-    if (steps_ > kMaxSteps || too_deep_) return true;
+    if (steps_used_ > kMaxEvaluationSteps || too_deep_) return true;
     if (call_depth_ == kMaxCallDepth) return too_deep_ = true;
     ++call_depth_;
-    const bool valid = is_untyped_ && instance.node->kind == TreeKind::text && !instance.is_type_resolved
+    const bool valid = is_untyped_ && instance.node->kind == TreeNodeKind::string && !instance.is_type_resolved
                           ? check_possible_types(schema, instance)
                           : check_typed(schema, instance);
     --call_depth_;
     return valid;
   }
 
-  bool check_typed(const Subschema& schema, const Instance& instance) {
+  bool check_typed(const Subschema& schema, const InstanceNode& instance) {
     if (schema.rejects_all) return !is_collecting() ? false : report(instance.key_position, make_error_factory<errors::ViolationNotAllowed>());
     const TreeNode& node = *instance.node;
-    if (node.kind == TreeKind::text && is_opaque_value(node.text)) {
+    if (node.kind == TreeNodeKind::string && is_opaque_value(node.text)) {
       ++unknown_;
       return true;
     }
     if (!has_type(schema, instance)) return false;  // further violations would have the same cause
     return check_all([&] { return check_values(schema, instance); }, [&] { return check_number(schema, instance); },
                [&] { return check_text(schema, instance); },
-               [&] { return node.kind != TreeKind::list || check_list(schema, instance); },
-               [&] { return node.kind != TreeKind::map || check_map(schema, instance); },
+               [&] { return node.kind != TreeNodeKind::list || check_list(schema, instance); },
+               [&] { return node.kind != TreeNodeKind::map || check_map(schema, instance); },
                [&] { return schema.ref == nullptr || check(*schema.ref, instance); },
                [&] { return check_all_of(schema, instance); },
                [&] { return only_values_ || check_combined(schema, instance); });
@@ -146,39 +146,39 @@ class Evaluator : ViolationCollector {
 
   // In properties files every value is a text. If the schema requires another type, the value is valid if the text can
   // be converted to that type.
-  bool check_possible_types(const Subschema& schema, const Instance& instance) {
+  bool check_possible_types(const Subschema& schema, const InstanceNode& instance) {
     if (is_opaque_value(instance.node->text)) {
       ++unknown_;
       return true;
     }
-    std::optional<Findings> best;
+    std::optional<PendingViolations> best;
     for (const TreeNode& typed : possible_coercions(*instance.node)) {
       charge_text(instance.node->text);
-      Findings violations;  // needed even if no violations are collected: they decide whether to continue
-      Findings* const before = std::exchange(sink_, &violations);
+      PendingViolations violations;  // needed even if no violations are collected: they decide whether to continue
+      PendingViolations* const before = std::exchange(sink_, &violations);
       const bool valid = check(schema, {.node = &typed, .key_position = instance.key_position, .is_type_resolved = true});
       sink_ = before;
       if (valid) return true;
       const bool is_mismatch = std::ranges::any_of(
-          violations, [&](const Finding& entry) { return entry.is_value_mismatch && entry.depth == path_.size(); });
+          violations, [&](const PendingViolation& entry) { return entry.is_value_mismatch && entry.depth == path_segments_.size(); });
       // "must be at least 1" is more specific than "must be an integer".
-      if (!best || (!is_mismatch && typed.kind != TreeKind::list)) best = std::move(violations);
+      if (!best || (!is_mismatch && typed.kind != TreeNodeKind::list)) best = std::move(violations);
       if (!is_mismatch) break;
     }
-    if (is_collecting()) add(*std::move(best));
+    if (is_collecting()) add_violations(*std::move(best));
     return false;
   }
 
-  bool has_type(const Subschema& schema, const Instance& instance) {
-    if (schema.types == 0 || (schema.types & type_mask(*instance.node)) != 0) return true;
-    return is_collecting() && report_mismatch(instance, type_error_factory(schema.types), schema.types);
+  bool has_type(const Subschema& schema, const InstanceNode& instance) {
+    if (schema.type_mask == 0 || (schema.type_mask & compute_type_mask(*instance.node)) != 0) return true;
+    return is_collecting() && report_mismatch(instance, make_type_error_factory(schema.type_mask), schema.type_mask);
   }
 
-  bool check_values(const Subschema& schema, const Instance& instance) {
+  bool check_values(const Subschema& schema, const InstanceNode& instance) {
     if (!schema.has_enum) return true;
-    const std::string value = canonicalize(*instance.node);
+    const std::string value = to_canonical_string(*instance.node);
     charge_text(value);
-    charge(schema.enum_values.size());
+    charge_steps(schema.enum_values.size());
     if (std::ranges::any_of(schema.enum_values, [&](const auto& entry) { return entry.first == value; })) return true;
     const auto is_same_kind = [&](const auto& entry) { return entry.first.front() == value.front(); };
     if (std::ranges::any_of(schema.enum_values, is_same_kind) && has_opaque_value(*instance.node)) {
@@ -186,12 +186,12 @@ class Evaluator : ViolationCollector {
       return true;
     }
     const auto make_error = [&schema](const ErrorValue& subject) -> Error {
-      return errors::ViolationWrongValue{.subject = subject, .expected = describe_values(schema.enum_values)};
+      return errors::ViolationWrongValue{.subject = subject, .expected = describe_enum_values(schema.enum_values)};
     };
     return is_collecting() && report_mismatch(instance, make_error, 0);
   }
 
-  bool check_number(const Subschema& schema, const Instance& instance) {
+  bool check_number(const Subschema& schema, const InstanceNode& instance) {
     const auto number = to_number(*instance.node);
     if (!number) return true;
     return check_all(
@@ -203,9 +203,9 @@ class Evaluator : ViolationCollector {
   }
 
   template <class ErrorType>
-  bool check_limit(const Instance& instance, double number, const std::optional<double>& limit, auto holds) {
+  bool check_limit(const InstanceNode& instance, double number, const std::optional<double>& limit, auto holds) {
     if (!limit || holds(number, *limit)) return true;
-    return is_collecting() && report_value(instance, make_error_factory<ErrorType>(fmt::format("{}", *limit)));
+    return is_collecting() && report_invalid_value(instance, make_error_factory<ErrorType>(fmt::format("{}", *limit)));
   }
 
   static bool is_multiple(double number, double divisor) {
@@ -217,10 +217,10 @@ class Evaluator : ViolationCollector {
 
   // Compares `size` with `limit`: "must have at least 3 characters, not 2"
   template <class TooFew, class TooMany>
-  bool check_size(const Instance& instance, std::uint64_t size, const Subschema::Size& min,
-                  const Subschema::Size& max) {
+  bool check_size(const InstanceNode& instance, std::uint64_t size, const Subschema::SizeLimit& min,
+                  const Subschema::SizeLimit& max) {
     const auto violate = [&](ErrorFactory make_error) {
-      return is_collecting() && report_value(instance, std::move(make_error), {.text = std::to_string(size)});
+      return is_collecting() && report_invalid_value(instance, std::move(make_error), {.text = std::to_string(size)});
     };
     if (min && size < *min) return violate(make_error_factory<TooFew>(*min));
     if (max && size > *max) return violate(make_error_factory<TooMany>(*max));
@@ -234,9 +234,9 @@ class Evaluator : ViolationCollector {
     };
   }
 
-  bool check_text(const Subschema& schema, const Instance& instance) {
+  bool check_text(const Subschema& schema, const InstanceNode& instance) {
     const TreeNode& node = *instance.node;
-    if (node.kind != TreeKind::text) return true;
+    if (node.kind != TreeNodeKind::string) return true;
     charge_text(node.text);
     const auto length = static_cast<std::uint64_t>(
         std::ranges::count_if(node.text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
@@ -247,12 +247,12 @@ class Evaluator : ViolationCollector {
         },
         [&] {
           if (!schema.pattern || schema.pattern->matches(node.text)) return true;
-          return is_collecting() && report_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
+          return is_collecting() && report_invalid_value(instance, with_pattern<errors::ViolationPattern>(*schema.pattern));
         });
   }
 
-  bool check_list(const Subschema& schema, const Instance& instance) {
-    const auto& items = instance.node->items;
+  bool check_list(const Subschema& schema, const InstanceNode& instance) {
+    const auto& items = instance.node->children;
     bool valid = true;
     for (std::size_t i = 0; i < items.size() && (valid || is_collecting()); ++i) {
       const Subschema* const subschema = i < schema.prefix_items.size() ? schema.prefix_items[i] : schema.items;
@@ -260,11 +260,11 @@ class Evaluator : ViolationCollector {
         if (i >= schema.prefix_items.size()) break;
         continue;
       }
-      path_.push_back(fmt::format("[{}]", i));
+      path_segments_.push_back(fmt::format("[{}]", i));
       if (!check(*subschema,
                  {.node = items[i].second.get(), .key_position = std::max(items[i].second->position, instance.key_position)}))
         valid = false;
-      path_.pop_back();
+      path_segments_.pop_back();
     }
     return check_all([&] { return valid; },
                [&] {
@@ -275,13 +275,13 @@ class Evaluator : ViolationCollector {
                [&] { return only_values_ || schema.contains == nullptr || check_contains(schema, instance); });
   }
 
-  bool check_unique(const Instance& instance) {
+  bool check_unique(const InstanceNode& instance) {
     std::unordered_map<std::string, std::size_t> seen;
-    const auto& items = instance.node->items;
+    const auto& items = instance.node->children;
     for (std::size_t i = 0; i < items.size(); ++i) {
-      std::string value = canonicalize(*items[i].second);
+      std::string value = to_canonical_string(*items[i].second);
       charge_text(value);
-      if (steps_ > kMaxSteps) return true;
+      if (steps_used_ > kMaxEvaluationSteps) return true;
       const auto [first, is_new] = seen.try_emplace(std::move(value), i);
       if (is_new) continue;
       return is_collecting() && report(std::max(items[i].second->position, instance.key_position),
@@ -290,9 +290,9 @@ class Evaluator : ViolationCollector {
     return true;
   }
 
-  bool check_contains(const Subschema& schema, const Instance& instance) {
+  bool check_contains(const Subschema& schema, const InstanceNode& instance) {
     std::uint64_t count = 0, possible = 0;
-    for (const auto& [unused, item] : instance.node->items) {
+    for (const auto& [unused, item] : instance.node->children) {
       const std::optional<bool> matches =
           try_evaluate(*schema.contains, {.node = item.get(), .key_position = instance.key_position});
       if (matches == true) ++count;
@@ -306,9 +306,9 @@ class Evaluator : ViolationCollector {
                                                                    schema.max_contains.value_or(0), count));
   }
 
-  bool check_map(const Subschema& schema, const Instance& instance) {
+  bool check_map(const Subschema& schema, const InstanceNode& instance) {
     bool valid = true;
-    for (const auto& [key, value] : instance.node->items) {
+    for (const auto& [key, value] : instance.node->children) {
       if (!valid && !is_collecting()) return false;
       const auto name = key_name(*key);
       if (!name) continue;
@@ -319,21 +319,21 @@ class Evaluator : ViolationCollector {
     return check_all([&] { return valid; },
                [&] {
                  return check_size<errors::ViolationMinKeys, errors::ViolationMaxKeys>(
-                     instance, instance.node->items.size(), only_values_ ? std::nullopt : schema.min_properties,
+                     instance, instance.node->children.size(), only_values_ ? std::nullopt : schema.min_properties,
                      schema.max_properties);
                },
                [&] { return only_values_ || check_required(schema, instance); });
   }
 
-  bool check_member(const Subschema& schema, std::string_view name, const Instance& value) {
+  bool check_member(const Subschema& schema, std::string_view name, const InstanceNode& value) {
     charge_text(name);
-    if (steps_ > kMaxSteps) return true;
+    if (steps_used_ > kMaxEvaluationSteps) return true;
     bool valid = true, is_known = false;
     const auto check_as = [&](const Subschema& subschema) {
       is_known = true;
       if (!check(subschema, value)) valid = false;
     };
-    path_.emplace_back(name);
+    path_segments_.emplace_back(name);
     if (const auto property = schema.properties.find(name); property != schema.properties.end())
       check_as(*property->second);
     for (const auto& [pattern, subschema] : schema.pattern_properties) {
@@ -348,14 +348,14 @@ class Evaluator : ViolationCollector {
       }
     }
     if (schema.property_names != nullptr) {
-      const TreeNode text{.kind = TreeKind::text, .text = std::string(name), .position = value.key_position};
+      const TreeNode text{.kind = TreeNodeKind::string, .text = std::string(name), .position = value.key_position};
       if (!satisfies(*schema.property_names, {.node = &text, .key_position = value.key_position, .is_type_resolved = true})) {
         const std::optional<Pattern>& pattern = schema.property_names->pattern;
         valid = is_collecting() && report(value.key_position, pattern ? with_pattern<errors::ViolationKeyPattern>(*pattern)
                                                         : make_error_factory<errors::ViolationKeyName>());
       }
     }
-    path_.pop_back();
+    path_segments_.pop_back();
     return valid;
   }
 
@@ -372,21 +372,21 @@ class Evaluator : ViolationCollector {
   }
 
   // In properties files, the keys of a map can contain dots: logging.level.org.example=debug.
-  bool check_additional(const Subschema& schema, const Instance& value) {
-    if (!is_untyped_ || value.node->kind != TreeKind::map || satisfies(schema, value)) return check(schema, value);
+  bool check_additional(const Subschema& schema, const InstanceNode& value) {
+    if (!is_untyped_ || value.node->kind != TreeNodeKind::map || satisfies(schema, value)) return check(schema, value);
     bool valid = true;
-    for (const auto& [key, item] : value.node->items) {
-      path_.push_back(key->text);
+    for (const auto& [key, item] : value.node->children) {
+      path_segments_.push_back(key->text);
       if (!check_additional(schema, {.node = item.get(), .key_position = key->position})) valid = false;
-      path_.pop_back();
+      path_segments_.pop_back();
     }
     return valid;
   }
 
-  bool check_required(const Subschema& schema, const Instance& instance) {
+  bool check_required(const Subschema& schema, const InstanceNode& instance) {
     if (schema.required.empty() && schema.dependent_required.empty() && schema.dependent_schemas.empty()) return true;
     const MemberIndex members(*instance.node);
-    charge(instance.node->items.size() + schema.required.size());
+    charge_steps(instance.node->children.size() + schema.required.size());
     bool valid = true;
     for (const std::string& name : schema.required) {
       if (members.has(name)) continue;
@@ -394,7 +394,7 @@ class Evaluator : ViolationCollector {
       if (!is_collecting()) return false;
     }
     for (const auto& [name, needed] : schema.dependent_required) {
-      charge(needed.size());
+      charge_steps(needed.size());
       if (!members.has(name)) continue;
       for (const std::string& other : needed) {
         if (members.has(other)) continue;
@@ -408,9 +408,9 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool report_missing_dependency(const Instance& instance, std::string_view missing, std::string_view required_by) {
-    std::string dependent = path(required_by);
-    charge(dependent.size() / kFindingBytesPerStep);
+  bool report_missing_dependency(const InstanceNode& instance, std::string_view missing, std::string_view required_by) {
+    std::string dependent = format_path(required_by);
+    charge_steps(dependent.size() / kViolationBytesPerStep);
     auto make_error = [dependent = std::move(dependent)](const ErrorValue& subject) -> Error {
       return errors::ViolationDependentRequired{.subject = subject, .dependent = describe_path(dependent)};
     };
@@ -419,7 +419,7 @@ class Evaluator : ViolationCollector {
 
   // --- combining schemas ---
 
-  bool check_all_of(const Subschema& schema, const Instance& instance) {
+  bool check_all_of(const Subschema& schema, const InstanceNode& instance) {
     bool valid = true;
     for (const Subschema* subschema : schema.all_of) {
       if (!check(*subschema, instance)) valid = false;
@@ -428,7 +428,7 @@ class Evaluator : ViolationCollector {
     return valid;
   }
 
-  bool check_combined(const Subschema& schema, const Instance& instance) {
+  bool check_combined(const Subschema& schema, const InstanceNode& instance) {
     return check_all([&] { return schema.any_of.empty() || check_any_of(schema.any_of, instance); },
                [&] { return schema.one_of.empty() || check_one_of(schema.one_of, instance); },
                [&] { return schema.not_schema == nullptr || check_not(*schema.not_schema, instance); },
@@ -436,17 +436,17 @@ class Evaluator : ViolationCollector {
   }
 
   // If the condition depends on an unknown value, neither branch applies.
-  bool check_branch(const Subschema& schema, const Instance& instance) {
+  bool check_branch(const Subschema& schema, const InstanceNode& instance) {
     const std::optional<bool> holds = try_evaluate(*schema.if_schema, instance);
     if (!holds) return true;
     const Subschema* const next = *holds ? schema.then_schema : schema.else_schema;
     return next == nullptr || check(*next, instance);
   }
 
-  bool check_any_of(const std::vector<const Subschema*>& all_schemas, const Instance& instance) {
-    std::vector<Findings> failures;
+  bool check_any_of(const std::vector<const Subschema*>& all_schemas, const InstanceNode& instance) {
+    std::vector<PendingViolations> failures;
     for (const Subschema* subschema : all_schemas) {
-      Findings violations;
+      PendingViolations violations;
       if (satisfies(*subschema, instance, violations)) return true;
       failures.push_back(std::move(violations));
     }
@@ -454,7 +454,7 @@ class Evaluator : ViolationCollector {
     return false;
   }
 
-  bool check_one_of(const std::vector<const Subschema*>& all_schemas, const Instance& instance) {
+  bool check_one_of(const std::vector<const Subschema*>& all_schemas, const InstanceNode& instance) {
     const std::size_t unknown = unknown_;
     const auto count =
         std::ranges::count_if(all_schemas, [&](const Subschema* subschema) { return satisfies(*subschema, instance); });
@@ -463,16 +463,16 @@ class Evaluator : ViolationCollector {
     return is_collecting() && report(instance.key_position, make_error_factory<errors::ViolationOneOf>(count));
   }
 
-  bool check_not(const Subschema& schema, const Instance& instance) {
+  bool check_not(const Subschema& schema, const InstanceNode& instance) {
     if (try_evaluate(schema, instance) != true) return true;
     if (!is_collecting()) return false;
     if (schema.enum_values.empty()) return report(error_position(instance), make_error_factory<errors::ViolationExcluded>());
     return report(error_position(instance), [&schema](const ErrorValue& subject) -> Error {
-      return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_values(schema.enum_values)};
+      return errors::ViolationExcludedValue{.subject = subject, .excluded = describe_enum_values(schema.enum_values)};
     });
   }
 
-  Budget& budget_;
+  EvaluationBudget& budget_;
   const bool is_untyped_;
   bool only_values_ = false, too_deep_ = false;
   std::uint64_t next_deadline_check_ = 0;
@@ -482,16 +482,16 @@ class Evaluator : ViolationCollector {
 
 }  // namespace
 
-std::vector<Violation> evaluate(const Subschemas& schema, const DocumentTree& tree, bool include_values,
-                                Budget& budget) {
-  static const TreePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeKind::map});
+std::vector<Violation> find_violations(const Subschemas& schema, const DocumentTree& tree, bool include_values,
+                                EvaluationBudget& budget) {
+  static const TreeNodePtr kEmptyMap = std::make_shared<const TreeNode>(TreeNode{.kind = TreeNodeKind::map});
   Evaluator evaluator(tree, include_values, budget);
-  const TreePtr root = tree.documents.empty()       ? kEmptyMap
+  const TreeNodePtr root = tree.documents.empty()       ? kEmptyMap
                         : tree.documents.size() == 1 ? tree.documents.front()
                                                      : merge_trees(tree.documents);
   evaluator.check_document(schema.front(), *root, false);
   if (tree.documents.size() > 1) {
-    for (const TreePtr& document : tree.documents)
+    for (const TreeNodePtr& document : tree.documents)
       evaluator.check_document(schema.front(), *document, true);
   }
   std::vector<Violation> found = evaluator.violations();

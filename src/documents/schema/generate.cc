@@ -50,7 +50,7 @@ class SchemaInferrer {
  public:
   void add(const DocumentTree& tree, Shape& shape) {
     is_untyped_ = tree.is_untyped;
-    for (const TreePtr& document : tree.documents)
+    for (const TreeNodePtr& document : tree.documents)
       add(*document, shape);
   }
 
@@ -94,18 +94,18 @@ class SchemaInferrer {
                                                                                     {kNull, "null"}}};
 
   void add(const TreeNode& node, Shape& shape) {
-    if (node.kind == TreeKind::text && is_opaque_value(node.text)) return;
-    if (is_untyped_ && node.kind == TreeKind::text) {
-      const TreePtr meaning = resolve_plain_scalar(node.text);
-      const bool is_value = meaning->kind == TreeKind::value && meaning->text == node.text;
+    if (node.kind == TreeNodeKind::string && is_opaque_value(node.text)) return;
+    if (is_untyped_ && node.kind == TreeNodeKind::string) {
+      const TreeNodePtr meaning = resolve_plain_scalar(node.text);
+      const bool is_value = meaning->kind == TreeNodeKind::number_or_bool && meaning->text == node.text;
       return add_scalar(is_value ? *meaning : node, shape);
     }
-    if (node.kind == TreeKind::list) {
+    if (node.kind == TreeNodeKind::list) {
       shape.types |= kArray;
       if (!shape.items) shape.items = std::make_unique<Shape>();
-      for (const auto& [unused, item] : node.items)
+      for (const auto& [unused, item] : node.children)
         add(*item, *shape.items);
-    } else if (node.kind == TreeKind::map) {
+    } else if (node.kind == TreeNodeKind::map) {
       add_object(node, shape);
     } else {
       add_scalar(node, shape);
@@ -113,8 +113,8 @@ class SchemaInferrer {
   }
 
   static void add_scalar(const TreeNode& node, Shape& shape) {
-    shape.types |= type_mask(node);
-    if (node.kind != TreeKind::text) return;
+    shape.types |= compute_type_mask(node);
+    if (node.kind != TreeNodeKind::string) return;
     shape.only_upper_levels = shape.only_upper_levels && is_level(node.text, true);
     shape.only_lower_levels = shape.only_lower_levels && is_level(node.text, false);
   }
@@ -122,7 +122,7 @@ class SchemaInferrer {
   void add_object(const TreeNode& node, Shape& shape) {
     shape.types |= kObject;
     ++shape.objects;
-    for (const auto& [key, value] : node.items) {
+    for (const auto& [key, value] : node.children) {
       const auto name = key_name(*key);
       if (!name || is_too_large()) continue;
       const auto [member, is_new] = shape.members.try_emplace(std::string(*name));
@@ -155,10 +155,10 @@ class SchemaInferrer {
 
 }  // namespace
 
-Result<std::string> infer_schema(std::span<const Sample> samples, const Deadline& deadline) {
+Result<std::string> infer_schema(std::span<const ConfigSample> samples, const Deadline& deadline) {
   Shape shape;
   SchemaInferrer inferrer;
-  for (const Sample& sample : samples) {
+  for (const ConfigSample& sample : samples) {
     for_each_interpretation(sample.format, sample.content, sample.parsers, [&](const DocumentTree& tree) {
       inferrer.add(tree, shape);
       return !deadline.is_expired();

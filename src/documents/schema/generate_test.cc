@@ -12,13 +12,13 @@ namespace {
 
 constexpr std::string_view kBegin = R"({"$schema":"https://json-schema.org/draft/2020-12/schema",)";
 
-std::string proposed(const std::vector<Sample>& samples) {
+std::string proposed(const std::vector<ConfigSample>& samples) {
   const auto text = infer_schema(samples);
   if (!text) return text.error().message;
   const auto schema = Schema::parse(*text);
   EXPECT_TRUE(schema) << *text;
-  for (const Sample& sample : samples)
-    EXPECT_TRUE(schema->check(sample.format, sample.content).empty()) << "each sample satisfies what is made of it";
+  for (const ConfigSample& sample : samples)
+    EXPECT_TRUE(schema->validate(sample.format, sample.content).empty()) << "each sample satisfies what is made of it";
   EXPECT_TRUE(text->starts_with(kBegin));
   return text->substr(std::min(kBegin.size(), text->size()));
 }
@@ -60,18 +60,18 @@ TEST(Propose, RejectsDeeplyNestedConfigs) {
   std::string content = "1";
   for (int i = 0; i < 90; ++i)
     content = "{\"a\":" + content + "}";
-  EXPECT_EQ(infer_schema(std::vector<Sample>{{Format::json, content}}).error().code, Code::exhausted);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{Format::json, content}}).error().code, Code::exhausted);
 }
 
 TEST(Propose, RejectsConfigsWithoutKeys) {
-  EXPECT_EQ(infer_schema(std::vector<Sample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
-  EXPECT_EQ(infer_schema(std::vector<Sample>{}).error().code, Code::invalid_argument);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{Format::yaml, "[1]"}}).error().code, Code::invalid_argument);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{}).error().code, Code::invalid_argument);
 }
 
 TEST(Propose, EndsAtItsDeadline) {
   const ManualClock clock;
   const Deadline passed(clock, clock.now() - std::chrono::seconds(1));
-  EXPECT_EQ(infer_schema(std::vector<Sample>{{Format::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
+  EXPECT_EQ(infer_schema(std::vector<ConfigSample>{{Format::json, R"({"a":1})"}}, passed).error().code, Code::timeout);
 }
 
 }  // namespace

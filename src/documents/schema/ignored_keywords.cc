@@ -22,8 +22,8 @@ constexpr std::string_view kAssertionKeywords =
 
 // The text of a member; empty if there is none, or if it is no text.
 std::string_view node_string_member(const TreeNode& object, std::string_view name) {
-  for (const auto& [key, value] : object.items) {
-    if (key != nullptr && key->text == name && value->kind == TreeKind::text) return value->text;
+  for (const auto& [key, value] : object.children) {
+    if (key != nullptr && key->text == name && value->kind == TreeNodeKind::string) return value->text;
   }
   return {};
 }
@@ -33,7 +33,7 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
     const std::vector<std::string_view> restricting = split(kAssertionKeywords, ' ');
     std::vector<std::string_view> ignored;
     std::size_t first = 0;
-    for (const auto& [key, value] : node.items) {
+    for (const auto& [key, value] : node.children) {
       if (std::ranges::find(restricting, key->text) == restricting.end()) continue;
       if (ignored.empty()) first = key->position;
       ignored.push_back(key->text);
@@ -43,7 +43,7 @@ void find_ignored(const TreeNode& node, std::vector<lint::Problem>& problems) {
                                          errors::KeywordsIgnoredNextToRef{.keywords = ignored}, errors::FixWrapRef{}));
     }
   }
-  for (const auto& [key, value] : node.items)
+  for (const auto& [key, value] : node.children)
     find_ignored(*value, problems);
 }
 

@@ -10,27 +10,27 @@
 
 namespace cc::schema {
 
-TreePtr merge_trees(std::span<const TreePtr> trees) {
+TreeNodePtr merge_trees(std::span<const TreeNodePtr> trees) {
   std::size_t first = trees.size();  // start of the maps at the end of the list
-  while (first > 0 && trees[first - 1]->kind == TreeKind::map)
+  while (first > 0 && trees[first - 1]->kind == TreeNodeKind::map)
     --first;
   if (first == trees.size()) return trees.back();
   trees = trees.subspan(first);
-  TreeNode out{.kind = TreeKind::map, .position = trees.front()->position};
-  std::vector<std::vector<TreePtr>> values;
+  TreeNode out{.kind = TreeNodeKind::map, .position = trees.front()->position};
+  std::vector<std::vector<TreeNodePtr>> values;
   std::unordered_map<std::string, std::size_t> indexes;
-  for (const TreePtr& tree : trees) {
-    for (const auto& [key, value] : tree->items) {
-      const auto [known, is_new] = indexes.try_emplace(canonicalize(*key), values.size());
+  for (const TreeNodePtr& tree : trees) {
+    for (const auto& [key, value] : tree->children) {
+      const auto [known, is_new] = indexes.try_emplace(to_canonical_string(*key), values.size());
       if (is_new) {
-        out.items.emplace_back(key, nullptr);
+        out.children.emplace_back(key, nullptr);
         values.emplace_back();
       }
       values[known->second].push_back(value);
     }
   }
   for (std::size_t i = 0; i < values.size(); ++i)
-    out.items[i].second = merge_trees(values[i]);
+    out.children[i].second = merge_trees(values[i]);
   return std::make_shared<const TreeNode>(std::move(out));
 }
 

@@ -9,6 +9,6 @@ namespace cc::schema {
 
 // Merges documents that complement each other: maps are merged, and for other values the last one is used.
 // requires: `trees` is not empty
-TreePtr merge_trees(std::span<const TreePtr> trees);
+TreeNodePtr merge_trees(std::span<const TreeNodePtr> trees);
 
 }  // namespace cc::schema

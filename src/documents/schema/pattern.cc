@@ -46,7 +46,7 @@ std::string to_re2_syntax(std::string_view text) {
 }  // namespace
 
 Pattern::Pattern(std::string text, std::unique_ptr<re2::RE2> expression)
-    : text_(std::move(text)), expression_(std::move(expression)) {}
+    : text_(std::move(text)), regex_(std::move(expression)) {}
 Pattern::Pattern(Pattern&&) noexcept = default;
 Pattern& Pattern::operator=(Pattern&&) noexcept = default;
 Pattern::~Pattern() = default;
@@ -62,11 +62,11 @@ Result<Pattern> Pattern::parse(std::string_view text) {
 }
 
 std::size_t Pattern::program_size() const {
-  return static_cast<std::size_t>(expression_->ProgramSize());
+  return static_cast<std::size_t>(regex_->ProgramSize());
 }
 
 bool Pattern::matches(std::string_view text) const {
-  return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *expression_);
+  return re2::RE2::PartialMatch(re2::StringPiece(text.data(), text.size()), *regex_);
 }
 
 }  // namespace cc::schema

@@ -31,7 +31,7 @@ class Pattern {
   Pattern(std::string text, std::unique_ptr<re2::RE2> expression);
 
   std::string text_;
-  std::unique_ptr<re2::RE2> expression_;
+  std::unique_ptr<re2::RE2> regex_;
 };
 
 }  // namespace cc::schema

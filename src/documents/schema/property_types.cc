@@ -25,20 +25,20 @@ bool is_plain_number(std::string_view text) {
 
 }  // namespace
 
-std::vector<TreeNode> possible_coercions(const TreeNode& text) {
+std::vector<TreeNode> possible_coercions(const TreeNode& string_node) {
   std::vector<TreeNode> coercions;
-  const std::string_view word = trim(text.text);
-  const auto add = [&](TreeKind kind, std::string_view value) {
-    coercions.push_back({.kind = kind, .text = std::string(value), .position = text.position});
+  const std::string_view word = trim(string_node.text);
+  const auto add = [&](TreeNodeKind kind, std::string_view value) {
+    coercions.push_back({.kind = kind, .text = std::string(value), .position = string_node.position});
   };
-  if (is_plain_number(word) || word == "true" || word == "false") add(TreeKind::value, word);
-  add(TreeKind::text, text.text);
-  if (is_text_word(word, {"true", "on", "yes", "1"})) add(TreeKind::value, "true");
-  if (is_text_word(word, {"false", "off", "no", "0"})) add(TreeKind::value, "false");
-  TreeNode list{.kind = TreeKind::list, .position = text.position};
+  if (is_plain_number(word) || word == "true" || word == "false") add(TreeNodeKind::number_or_bool, word);
+  add(TreeNodeKind::string, string_node.text);
+  if (is_text_word(word, {"true", "on", "yes", "1"})) add(TreeNodeKind::number_or_bool, "true");
+  if (is_text_word(word, {"false", "off", "no", "0"})) add(TreeNodeKind::number_or_bool, "false");
+  TreeNode list{.kind = TreeNodeKind::list, .position = string_node.position};
   if (!word.empty()) {
     for (const std::string_view item : split(word, ','))
-      list.items.emplace_back(nullptr, make_text_node(std::string(trim(item)), text.position));
+      list.children.emplace_back(nullptr, make_string_node(std::string(trim(item)), string_node.position));
   }
   coercions.push_back(std::move(list));
   return coercions;

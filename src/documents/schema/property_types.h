@@ -9,6 +9,6 @@ namespace cc::schema {
 
 // The possible typed values of a text: first the type that it looks like, then the types to which Spring Boot can
 // convert it.
-std::vector<TreeNode> possible_coercions(const TreeNode& text);
+std::vector<TreeNode> possible_coercions(const TreeNode& string_node);
 
 }  // namespace cc::schema

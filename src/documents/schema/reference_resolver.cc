@@ -39,21 +39,21 @@ std::string unescape_pointer_token(std::string_view token) {
 }  // namespace
 
 ReferenceResolver::ReferenceResolver(const json::value& root, bool ignore_ref_siblings) : ignore_ref_siblings_(ignore_ref_siblings) {
-  resources_[""] = &root;
-  uris_[&root] = "";
-  add(root, root);
+  resources_by_uri_[""] = &root;
+  uris_by_resource_[&root] = "";
+  index_schema(root, root);
 }
 
-void ReferenceResolver::add(const json::value& value, const json::value& resource) {
+void ReferenceResolver::index_schema(const json::value& value, const json::value& resource) {
   const json::value* within = &resource;
   if (const json::object* const object = value.if_object()) {
     std::string_view id = json_string_member(*object, "$id");
     if (id.empty()) id = json_string_member(*object, "id");
     if (ignore_ref_siblings_ && object->contains("$ref")) id = {};
     if (const std::string_view uri = id.substr(0, id.find('#')); !uri.empty()) {
-      const std::string absolute_uri = resolve_uri(uris_[&resource], uri);
-      resources_[absolute_uri] = &value;
-      uris_[&value] = absolute_uri;
+      const std::string absolute_uri = resolve_uri(uris_by_resource_[&resource], uri);
+      resources_by_uri_[absolute_uri] = &value;
+      uris_by_resource_[&value] = absolute_uri;
       within = &value;
     }
     if (id.starts_with('#')) anchors_[{within, std::string(id.substr(1))}] = {&value, within};
@@ -62,42 +62,42 @@ void ReferenceResolver::add(const json::value& value, const json::value& resourc
         anchors_[{within, std::string(anchor)}] = {&value, within};
     }
     for (const auto& member : *object)
-      add(member.value(), *within);
+      index_schema(member.value(), *within);
   } else if (const json::array* const array = value.if_array()) {
     for (const json::value& item : *array)
-      add(item, *within);
+      index_schema(item, *within);
   }
 }
 
 SchemaLocation ReferenceResolver::locate(const json::value& value, const json::value& resource) const {
-  return {&value, uris_.contains(&value) ? &value : &resource};
+  return {&value, uris_by_resource_.contains(&value) ? &value : &resource};
 }
 
-SchemaLocation ReferenceResolver::follow_pointer(SchemaLocation from, std::string_view pointer) const {
+SchemaLocation ReferenceResolver::follow_json_pointer(SchemaLocation start, std::string_view pointer) const {
   for (const std::string_view token : split(pointer.substr(1), '/')) {
     const json::value* next = nullptr;
-    if (const json::object* const object = from.value->if_object()) next = object->if_contains(unescape_pointer_token(token));
-    if (const json::array* const array = from.value->if_array()) {
+    if (const json::object* const object = start.value->if_object()) next = object->if_contains(unescape_pointer_token(token));
+    if (const json::array* const array = start.value->if_array()) {
       const auto index = parse_uint(token, "an index");
       if (index && *index < array->size()) next = &(*array)[*index];
     }
     if (next == nullptr) return {};
-    from = locate(*next, *from.resource);
+    start = locate(*next, *start.resource);
   }
-  return from;
+  return start;
 }
 
 Result<SchemaLocation> ReferenceResolver::resolve(std::string_view reference, const json::value& resource) const {
   const std::size_t hash = std::min(reference.find('#'), reference.size());
-  const std::string uri = resolve_uri(uris_.at(&resource), reference.substr(0, hash));
+  const std::string uri = resolve_uri(uris_by_resource_.at(&resource), reference.substr(0, hash));
   const std::string fragment = percent_decode(reference.substr(std::min(hash + 1, reference.size()))).value_or("");
-  const auto target = resources_.find(uri);
-  if (target == resources_.end()) {
+  const auto target = resources_by_uri_.find(uri);
+  if (target == resources_by_uri_.end()) {
     return fail(errors::SchemaReferenceExternal{.reference = reference});
   }
   SchemaLocation found{target->second, target->second};
   if (fragment.starts_with('/')) {
-    found = follow_pointer(found, fragment);
+    found = follow_json_pointer(found, fragment);
   } else if (!fragment.empty()) {
     const auto anchor = anchors_.find({target->second, fragment});
     found = anchor == anchors_.end() ? SchemaLocation() : anchor->second;

@@ -30,12 +30,12 @@ class ReferenceResolver {
   Result<SchemaLocation> resolve(std::string_view reference, const boost::json::value& resource) const;
 
  private:
-  void add(const boost::json::value& value, const boost::json::value& resource);
-  SchemaLocation follow_pointer(SchemaLocation from, std::string_view pointer) const;
+  void index_schema(const boost::json::value& value, const boost::json::value& resource);
+  SchemaLocation follow_json_pointer(SchemaLocation start, std::string_view pointer) const;
 
   bool ignore_ref_siblings_;
-  std::map<std::string, const boost::json::value*, std::less<>> resources_;  // by address
-  std::map<const boost::json::value*, std::string> uris_;
+  std::map<std::string, const boost::json::value*, std::less<>> resources_by_uri_;  // by address
+  std::map<const boost::json::value*, std::string> uris_by_resource_;
   std::map<std::pair<const boost::json::value*, std::string>, SchemaLocation> anchors_;
 };
 

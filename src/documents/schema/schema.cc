@@ -96,21 +96,21 @@ Result<Schema> Schema::parse(std::string_view text) {
         errors::SchemaTooLarge{.size = format_size(text.size()), .limit = format_size(kMaxSchemaBytes)},
         boost::json::serialize(boost::json::object{{"size_bytes", text.size()}, {"limit_bytes", kMaxSchemaBytes}}));
   }
-  TRY(Subschemas subschemas, compile(text));
+  TRY(Subschemas subschemas, compile_schema(text));
   return Schema(std::move(subschemas));
 }
 
-std::vector<lint::Problem> Schema::check(Format format, std::string_view content, bool include_values,
+std::vector<lint::Problem> Schema::validate(Format format, std::string_view content, bool include_values,
                                          const lint::Parsers& parsers) const {
   if (!supports_schema(format)) return {};
-  Budget budget;
+  EvaluationBudget budget;
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
-    return violations_to_problems(evaluate(*subschemas_, tree, include_values, budget), format, content, include_values);
+    return violations_to_problems(find_violations(*subschemas_, tree, include_values, budget), format, content, include_values);
   });
 }
 
-std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> schema_texts, Format format,
-                                             std::string_view content, bool include_values, Budget& budget,
+std::vector<lint::Problem> Schema::validate_all(std::span<const std::string_view> schema_texts, Format format,
+                                             std::string_view content, bool include_values, EvaluationBudget& budget,
                                              const lint::Parsers& parsers) {
   if (schema_texts.empty() || !supports_schema(format)) return {};
   return check_interpretations(format, content, parsers, [&](const DocumentTree& tree) {
@@ -118,12 +118,12 @@ std::vector<lint::Problem> Schema::check_all(std::span<const std::string_view> s
     for (const std::string_view text : schema_texts) {
       const auto parsed = parse(text);
       if (!parsed) continue;
-      budget.steps += compile_cost(text, *parsed->subschemas_);
-      if (tree.documents.size() > 1) budget.steps += content.size() / kMergedBytesPerStep;
-      merge_problems(problems, violations_to_problems(evaluate(*parsed->subschemas_, tree, include_values, budget), format,
+      budget.steps_used += compile_cost(text, *parsed->subschemas_);
+      if (tree.documents.size() > 1) budget.steps_used += content.size() / kMergedBytesPerStep;
+      merge_problems(problems, violations_to_problems(find_violations(*parsed->subschemas_, tree, include_values, budget), format,
                                                     content, include_values));
       // In both cases there is a problem, so the other schemas cannot change the verdict.
-      if (budget.steps > kMaxSteps || problems.size() >= kMaxTotalProblems) break;
+      if (budget.steps_used > kMaxEvaluationSteps || problems.size() >= kMaxTotalProblems) break;
     }
     if (problems.size() > kMaxTotalProblems) problems.resize(kMaxTotalProblems);
     return problems;
@@ -139,7 +139,7 @@ void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Prob
   problems = std::move(merged);
 }
 
-std::string combine(std::span<const std::string_view> schema_texts) {
+std::string combine_schemas(std::span<const std::string_view> schema_texts) {
   if (schema_texts.empty()) return "{}";
   if (schema_texts.size() == 1) return std::string(schema_texts.front());
   json::array subschemas;

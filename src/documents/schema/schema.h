@@ -34,9 +34,9 @@ bool supports_schema(Format format) noexcept;
 
 // The work that has been done for one config. All checks with the same budget together take about half a second at
 // most, and end at the deadline. Then they report that the config takes too long to be checked.
-struct Budget {
+struct EvaluationBudget {
   Deadline deadline{};
-  std::uint64_t steps = 0;
+  std::uint64_t steps_used = 0;
   std::uint64_t char_comparisons = 0;  // pairs of characters, for suggestions
 };
 
@@ -47,13 +47,13 @@ class Schema {
 
   // Returns at most 100 errors in the order of the text. `include_values`: messages can contain values of the content.
   // YAML must be valid as each of `parsers` reads it; without a reader of YAML, as Spring Boot does.
-  // Takes at most half a second. requires: `content` passes check_format()
-  std::vector<lint::Problem> check(Format format, std::string_view content, bool include_values = true,
+  // Takes at most half a second. requires: `content` passes validate_syntax()
+  std::vector<lint::Problem> validate(Format format, std::string_view content, bool include_values = true,
                                    const lint::Parsers& parsers = {}) const;
 
   // The same for several schemas, with one budget. Ignores texts that parse() refuses: a newer version has saved them.
-  static std::vector<lint::Problem> check_all(std::span<const std::string_view> schema_texts, Format format,
-                                              std::string_view content, bool include_values, Budget& budget,
+  static std::vector<lint::Problem> validate_all(std::span<const std::string_view> schema_texts, Format format,
+                                              std::string_view content, bool include_values, EvaluationBudget& budget,
                                               const lint::Parsers& parsers = {});
 
  private:
@@ -65,6 +65,6 @@ class Schema {
 void merge_problems(std::vector<lint::Problem>& problems, std::vector<lint::Problem> extra);
 
 // Combines schemas into one that requires all of them. requires: `schema_texts` pass Schema::parse()
-std::string combine(std::span<const std::string_view> schema_texts);
+std::string combine_schemas(std::span<const std::string_view> schema_texts);
 
 }  // namespace cc::schema

@@ -31,9 +31,9 @@ TEST(Schema, HasOneBudgetForAllSchemasOfAConfig) {
     text += fmt::format(R"("s{0}": {{"allOf": [{{"$ref": "#/$defs/s{1}"}}, {{"$ref": "#/$defs/s{1}"}}]}}, )", i, i + 1);
   text += R"("s19": {"type": "object"}}})";
   const std::vector<std::string_view> entry(1, text), many(1000, text);
-  Budget for_one, for_many;
-  EXPECT_TRUE(Schema::check_all(entry, Format::json, "{}", true, for_one).empty());
-  const auto found = Schema::check_all(many, Format::json, "{}", true, for_many);
+  EvaluationBudget single_budget, multiple_budget;
+  EXPECT_TRUE(Schema::validate_all(entry, Format::json, "{}", true, single_budget).empty());
+  const auto found = Schema::validate_all(many, Format::json, "{}", true, multiple_budget);
   ASSERT_EQ(found.size(), 1u);
   EXPECT_THAT(found[0].message, HasReason("violation_check_too_long"));
 }

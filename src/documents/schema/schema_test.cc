@@ -198,9 +198,9 @@ TEST(Schema, ReportsTheErrorsOfTheClosestAlternative) {
       problem_messages(kStore, "store:\n  url: 5\n"),
       ElementsAre(violation_at(
           2, 8, errors::ViolationWrongValue{.subject = "store.url", .expected = errors::DescribedString{}}, "5")));
-  constexpr std::string_view kOne = R"({"oneOf": [{"required": ["a"]}, {"required": ["b"]}]})";
+  constexpr std::string_view kOneOfSchema = R"({"oneOf": [{"required": ["a"]}, {"required": ["b"]}]})";
   EXPECT_THAT(
-      problem_messages(kOne, "a: 1\nb: 2\n"),
+      problem_messages(kOneOfSchema, "a: 1\nb: 2\n"),
       ElementsAre("1:1: " + english_message(errors::ViolationOneOf{.subject = errors::ViolatingDocument{}, .count = 2})));
 }
 
@@ -277,13 +277,13 @@ TEST(Schema, LimitsTheSize) {
 TEST(Schema, CombinesSeveralSchemas) {
   const std::vector<std::string_view> texts{
       R"({"$defs": {"n": {"type": "integer"}}, "properties": {"a": {"$ref": "#/$defs/n"}}})", R"({"required": ["b"]})"};
-  EXPECT_THAT(problem_messages(combine(texts), "a: x\n"),
+  EXPECT_THAT(problem_messages(combine_schemas(texts), "a: x\n"),
               ElementsAre(violation_at(1, 1, errors::ViolationRequired{.subject = "b"}),
                           violation_at(
                               1, 4, errors::ViolationWrongValue{.subject = "a", .expected = errors::DescribedInteger{}},
                               "\"x\"")));
-  EXPECT_EQ(combine({}), "{}");
-  EXPECT_EQ(combine(std::span(texts).first(1)), texts[0]);
+  EXPECT_EQ(combine_schemas({}), "{}");
+  EXPECT_EQ(combine_schemas(std::span(texts).first(1)), texts[0]);
 }
 
 }  // namespace

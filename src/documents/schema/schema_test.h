@@ -20,7 +20,7 @@ inline std::vector<std::string> problem_messages(std::string_view schema, std::s
   EXPECT_TRUE(parsed) << parsed.error().message;
   std::vector<std::string> out;
   if (!parsed) return out;
-  for (const lint::Problem& problem : parsed->check(format, content, include_values, parsers)) {
+  for (const lint::Problem& problem : parsed->validate(format, content, include_values, parsers)) {
     EXPECT_EQ(problem.severity, lint::Severity::error);
     EXPECT_EQ(problem.code, kViolationCode);
     out.push_back(fmt::format("{}:{}: {}", problem.line, problem.column, problem.message));

@@ -14,8 +14,8 @@
 
 namespace cc::schema {
 
-// Bits of Subschema::types.
-enum Type : std::uint8_t {
+// Bits of Subschema::type_mask.
+enum JsonType : std::uint8_t {
   kNull = 1,
   kBoolean = 2,
   kInteger = 4,
@@ -27,15 +27,15 @@ enum Type : std::uint8_t {
 
 struct Subschema {
   using Ptr = const Subschema*;
-  using Size = std::optional<std::uint64_t>;
+  using SizeLimit = std::optional<std::uint64_t>;
 
   bool rejects_all = false;                                       // the schema `false`
-  std::uint8_t types = 0;                                   // allowed types; 0: any
+  std::uint8_t type_mask = 0;                                   // allowed types; 0: any
   bool has_enum = false;                                  // the value must be one of `enum_values`
   std::vector<std::pair<std::string, std::string>> enum_values;  // canonical(), and the text in the schema
 
   std::optional<double> minimum, exclusive_minimum, maximum, exclusive_maximum, multiple_of;
-  Size min_length, max_length, min_items, max_items, min_properties, max_properties, min_contains, max_contains;
+  SizeLimit min_length, max_length, min_items, max_items, min_properties, max_properties, min_contains, max_contains;
   std::optional<Pattern> pattern;
   bool unique_items = false;
 
@@ -62,6 +62,6 @@ using Subschemas = std::deque<Subschema>;
 
 // Compiles a JSON text. Returns invalid_argument if it is not a valid schema, has external references, or uses
 // unsupported keywords, and exhausted if it is too large.
-Result<Subschemas> compile(std::string_view text);
+Result<Subschemas> compile_schema(std::string_view text);
 
 }  // namespace cc::schema

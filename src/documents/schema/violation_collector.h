@@ -18,7 +18,7 @@
 namespace cc::schema {
 
 // A value of the document, and the position of its key, which is used for errors about missing members.
-struct Instance {
+struct InstanceNode {
   const TreeNode* node = nullptr;
   std::uint64_t key_position = 0;
   bool is_type_resolved = false;  // for properties: the type of the text has been selected
@@ -33,31 +33,31 @@ ErrorFactory make_error_factory(Values... values) {
   return [... values = std::move(values)](const ErrorValue& subject) -> Error { return ErrorType{subject, values...}; };
 }
 
-inline ErrorFactory type_error_factory(std::uint8_t types) {
+inline ErrorFactory make_type_error_factory(std::uint8_t types) {
   return [types](const ErrorValue& subject) -> Error {
     return errors::ViolationWrongValue{.subject = subject, .expected = describe_types(types)};
   };
 }
 
 // A violation without its sentence. That is made last, because most violations of alternatives are dropped.
-struct Finding {
+struct PendingViolation {
   std::uint64_t position = 0;
   std::string path;
   ErrorFactory make_error;
   std::size_t depth = 0;                  // levels below the root of the document
-  std::optional<Excerpt> actual{};        // only if messages may quote values
+  std::optional<ValueExcerpt> actual{};        // only if messages may quote values
   std::uint8_t allowed_types = 0;                 // allowed types; 0: the type is not the problem
   bool is_value_mismatch = false;            // another type or value would be valid
   std::vector<std::size_t> alternative_counts{};  // the numbers of alternatives among which it was chosen, innermost first
 };
-using Findings = std::vector<Finding>;
+using PendingViolations = std::vector<PendingViolation>;
 
-inline Violation to_violation(const Finding& finding) {
-  Error error = finding.make_error(describe_path(finding.path));
-  if (finding.actual) error = std::move(error).with_advice(errors::ViolatingValue{.value = describe(*finding.actual)});
-  for (const std::size_t count : finding.alternative_counts)
+inline Violation to_violation(const PendingViolation& violation) {
+  Error error = violation.make_error(describe_path(violation.path));
+  if (violation.actual) error = std::move(error).with_advice(errors::ViolatingValue{.value = describe_excerpt(*violation.actual)});
+  for (const std::size_t count : violation.alternative_counts)
     error = std::move(error).with_advice(errors::InNearestAlternative{.count = count});
-  return {.position = finding.position, .error = std::move(error)};
+  return {.position = violation.position, .error = std::move(error)};
 }
 
 // The base class of the evaluator. Violations are collected only while sink_ is set.
@@ -66,53 +66,53 @@ class ViolationCollector {
   static constexpr std::size_t kMaxViolations = 100;
   // Writing so many bytes of a finding counts as a step. In deeply nested documents, findings have long paths, and
   // those of an alternative are dropped if another one matches.
-  static constexpr std::uint64_t kFindingBytesPerStep = 8;
-  static constexpr std::uint64_t kStepsPerFinding = 2;  // without its texts
+  static constexpr std::uint64_t kViolationBytesPerStep = 8;
+  static constexpr std::uint64_t kStepsPerViolation = 2;  // without its texts
 
-  ViolationCollector(bool include_values, std::uint64_t& steps) : include_values_(include_values), steps_(steps) {}
+  ViolationCollector(bool include_values, std::uint64_t& steps) : include_values_(include_values), steps_used_(steps) {}
 
-  std::string path(std::string_view last = {}) const {
+  std::string format_path(std::string_view last_segment = {}) const {
     std::string out;
     const auto add = [&](std::string_view part) {
       if (!out.empty() && !part.starts_with('[')) out += '.';
       out += escape_unprintable(part, 100);
     };
-    for (const std::string& part : path_)
+    for (const std::string& part : path_segments_)
       add(part);
-    if (!last.empty()) add(last);
+    if (!last_segment.empty()) add(last_segment);
     return out;
   }
 
-  std::uint64_t error_position(const Instance& instance) const {
+  std::uint64_t error_position(const InstanceNode& instance) const {
     const TreeNode& node = *instance.node;
-    const bool is_scalar = node.kind == TreeKind::text || node.kind == TreeKind::value;
+    const bool is_scalar = node.kind == TreeNodeKind::string || node.kind == TreeNodeKind::number_or_bool;
     // Values of an alias are located before its key.
     return is_scalar && node.position > instance.key_position ? node.position : instance.key_position;
   }
 
-  void charge(std::uint64_t steps) { steps_ += steps; }
+  void charge_steps(std::uint64_t steps) { steps_used_ += steps; }
 
   // Adds a violation. Always returns false, the result of the failed check. requires: is_collecting()
   // `member`: the subject is this member of the current value.
   bool report(std::uint64_t position, ErrorFactory make_error, std::string_view member = {}) {
-    sink_->push_back({.position = position, .path = path(member), .make_error = std::move(make_error), .depth = path_.size()});
-    charge(kStepsPerFinding + sink_->back().path.size() / kFindingBytesPerStep);
+    sink_->push_back({.position = position, .path = format_path(member), .make_error = std::move(make_error), .depth = path_segments_.size()});
+    charge_steps(kStepsPerViolation + sink_->back().path.size() / kViolationBytesPerStep);
     return false;
   }
   // The same, with the value that was found instead.
-  bool report_value(const Instance& instance, ErrorFactory make_error, Excerpt actual) {
+  bool report_invalid_value(const InstanceNode& instance, ErrorFactory make_error, ValueExcerpt actual) {
     report(error_position(instance), std::move(make_error));
-    charge(actual.text.size() / kFindingBytesPerStep);
+    charge_steps(actual.text.size() / kViolationBytesPerStep);
     if (include_values_) sink_->back().actual = std::move(actual);
     return false;
   }
-  bool report_value(const Instance& instance, ErrorFactory make_error) {
-    return report_value(instance, std::move(make_error), make_excerpt(*instance.node));
+  bool report_invalid_value(const InstanceNode& instance, ErrorFactory make_error) {
+    return report_invalid_value(instance, std::move(make_error), make_excerpt(*instance.node));
   }
   // Adds a violation that another type or value would solve. `types`: the allowed types; 0: the type is correct, but
   // the value is not.
-  bool report_mismatch(const Instance& instance, ErrorFactory make_error, std::uint8_t types) {
-    report_value(instance, std::move(make_error));
+  bool report_mismatch(const InstanceNode& instance, ErrorFactory make_error, std::uint8_t types) {
+    report_invalid_value(instance, std::move(make_error));
     sink_->back().allowed_types = types;
     sink_->back().is_value_mismatch = true;
     return false;
@@ -120,40 +120,40 @@ class ViolationCollector {
   // Whether more violations are collected. If not, the caller can stop at the first one.
   bool is_collecting() const { return sink_ != nullptr && sink_->size() < kMaxViolations; }
 
-  void add(Findings violations) {
-    for (Finding& finding : violations) {
-      if (sink_->size() < kMaxViolations) sink_->push_back(std::move(finding));
+  void add_violations(PendingViolations violations) {
+    for (PendingViolation& violation : violations) {
+      if (sink_->size() < kMaxViolations) sink_->push_back(std::move(violation));
     }
   }
 
   // If all alternatives fail, reports the violations of those that the value probably belongs to.
-  void report_alternatives(std::vector<Findings> failures, const Instance& instance) {
-    const auto is_other_type = [&](const Findings& findings) {
-      return !findings.empty() && findings.front().allowed_types != 0 && findings.front().depth == path_.size();
+  void report_alternatives(std::vector<PendingViolations> failures, const InstanceNode& instance) {
+    const auto is_other_type = [&](const PendingViolations& violations) {
+      return !violations.empty() && violations.front().allowed_types != 0 && violations.front().depth == path_segments_.size();
     };
     std::uint8_t types = 0;
-    for (const Findings& findings : failures) {
-      if (is_other_type(findings)) types |= findings.front().allowed_types;
+    for (const PendingViolations& violations : failures) {
+      if (is_other_type(violations)) types |= violations.front().allowed_types;
     }
     const std::size_t alternatives = failures.size();
     std::erase_if(failures, is_other_type);
     if (failures.empty()) {
-      report_mismatch(instance, type_error_factory(types), types);
+      report_mismatch(instance, make_type_error_factory(types), types);
       return;
     }
-    Findings& closest = *std::ranges::min_element(failures, {}, &Findings::size);
+    PendingViolations& closest = *std::ranges::min_element(failures, {}, &PendingViolations::size);
     if (failures.size() > 1) {
-      for (Finding& finding : closest)
-        finding.alternative_counts.push_back(alternatives);
+      for (PendingViolation& violation : closest)
+        violation.alternative_counts.push_back(alternatives);
     }
-    add(std::move(closest));
+    add_violations(std::move(closest));
   }
 
   const bool include_values_;
-  std::vector<std::string> path_;
-  Findings findings_;
-  Findings* sink_ = &findings_;  // null: violations are not collected
-  std::uint64_t& steps_;     // of the budget
+  std::vector<std::string> path_segments_;
+  PendingViolations violations_;
+  PendingViolations* sink_ = &violations_;  // null: violations are not collected
+  std::uint64_t& steps_used_;     // of the budget
 };
 
 }  // namespace cc::schema

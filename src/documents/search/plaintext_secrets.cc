@@ -136,11 +136,11 @@ void find_in_flat_keys(Format format, std::string_view content, std::vector<Text
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxPlaintextSecrets; ++i) {
       const std::string &key = document.keys[i].key, &value = document.keys[i].value;
       // With a tag, such as `!secret db`, the value is the argument of a function.
-      if (document.keys[i].type != ValueType::text && value.starts_with('!')) continue;
-      if (!is_exposed_secret(classification_key(values, key), value) || is_secret_entry_name(values, key)) continue;
+      if (document.keys[i].type != FlatValueType::text && value.starts_with('!')) continue;
+      if (!is_exposed_secret(resolve_classification_key(values, key), value) || is_secret_entry_name(values, key)) continue;
       // A map can have tokens as its keys.
       const bool shows_secret = is_plaintext_secret("", key.substr(key.rfind('.') + 1));
-      found.push_back({.line = document.lines[i], .text = {}, .key = shows_secret ? "" : key});
+      found.push_back({.line = document.line_numbers[i], .text = {}, .key = shows_secret ? "" : key});
     }
   }
 }
@@ -155,7 +155,7 @@ void find_in_text(Format format, std::string_view content, std::vector<TextMatch
     TextMatch match{.line = ++number, .text = {}, .key = {}};
     bool is_secret = has_private_key(line) || (line.contains("://") && line.contains('@') && is_plaintext_secret("", line));
     is_in_pem = (is_in_pem || line.contains("-----BEGIN ")) && !line.contains("-----END ");
-    for (; value != values.end() && value->raw.data() <= line.data() + line.size(); ++value) {
+    for (; value != values.end() && value->raw_value.data() <= line.data() + line.size(); ++value) {
       if (is_in_pem || !match.key.empty() || !is_exposed_secret(value->scope + value->name, value->value)) continue;
       is_secret = true;
       // What looks like a name can be a part of the secret.

@@ -59,7 +59,7 @@ std::string_view line_at(std::string_view content, std::size_t number) {
 TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensitive_(case_sensitive), query_(query) {
   if (!case_sensitive) std::ranges::transform(query_, query_.begin(), to_ascii_lower);
   // A key can be spread over several lines, and the text does not have the indexes of its lists.
-  const std::string_view text = query_, key = is_assignment() ? trim(text.substr(0, separator_offset())) : text;
+  const std::string_view text = query_, key = is_assignment_query() ? trim(text.substr(0, separator_offset())) : text;
   for (std::size_t begin = 0, end = 0; begin <= key.size(); begin = end + 1) {
     end = std::min(key.find_first_of(".[]", begin), key.size());
     const std::string_view part = key.substr(begin, end - begin);
@@ -68,7 +68,7 @@ TextSearch::TextSearch(std::string_view query, bool case_sensitive) : case_sensi
     if (!part.empty() && !is_index) required_substrings_.emplace_back(part);
   }
   // First, because a value is rarer than its key.
-  if (is_assignment()) required_substrings_.emplace(required_substrings_.begin(), trim(text.substr(separator_offset() + 1)));
+  if (is_assignment_query()) required_substrings_.emplace(required_substrings_.begin(), trim(text.substr(separator_offset() + 1)));
 }
 
 std::size_t TextSearch::separator_offset() const {
@@ -127,7 +127,7 @@ std::vector<TextMatch> TextSearch::find_keys(Format format, std::string_view con
 std::vector<TextMatch> TextSearch::find_assignments(Format format, std::string_view content) const {
   std::vector<TextMatch> found;
   const std::string_view query = query_;
-  if (!is_assignment() || !might_match(content)) return found;
+  if (!is_assignment_query() || !might_match(content)) return found;
   const std::string_view key = trim(query.substr(0, separator_offset())), value = trim(query.substr(separator_offset() + 1));
   // Parsing is slow, so the lines of the keys are looked at first.
   const auto has_value = [&](const TextMatch& match) {
@@ -135,12 +135,12 @@ std::vector<TextMatch> TextSearch::find_assignments(Format format, std::string_v
   };
   const std::vector<TextMatch> candidates = TextSearch(key, case_sensitive_).find_keys(format, content);
   if (candidates.size() < kMaxMatches && std::ranges::none_of(candidates, has_value)) return found;
-  for (const FlatDocument& document : flatten_with_lines(format, content).value_or(FlatDocuments())) {
+  for (const FlatDocument& document : flatten_config_with_lines(format, content).value_or(FlatDocuments())) {
     for (std::size_t i = 0; i < document.keys.size() && found.size() < kMaxMatches; ++i) {
       const std::string_view name = document.keys[i].key, actual = document.keys[i].value;
       const std::size_t from = name.size() - std::min(name.size(), key.size());
       if (find(name.substr(from), key) != 0 || find(actual.substr(0, value.size()), value) != 0) continue;
-      const std::size_t line = document.lines[i];
+      const std::size_t line = document.line_numbers[i];
       found.push_back({.line = line, .text = make_excerpt(line_at(content, line), 0), .key = make_excerpt(name, from)});
     }
   }

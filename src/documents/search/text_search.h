@@ -29,13 +29,13 @@ class TextSearch {
   // The first lines that contain the text, without keys.
   std::vector<TextMatch> find_lines(std::string_view content) const;
   // The first keys that contain the text, with the names that flatten() gives them: server.port matches `port` below
-  // `server`. `content` passes check_format(). It is only parsed if it contains each part of the wanted text.
+  // `server`. `content` passes validate_syntax(). It is only parsed if it contains each part of the wanted text.
   std::vector<TextMatch> find_keys(Format format, std::string_view content) const;
   // For a text such as `pool.size=3` or `pool.size: 3`: the first keys that end with its key, and whose values begin
   // with its value. So it finds in all formats what it finds in the text of properties. `content` passes
-  // check_format().
+  // validate_syntax().
   std::vector<TextMatch> find_assignments(Format format, std::string_view content) const;
-  bool is_assignment() const { return separator_offset() != std::string::npos; }
+  bool is_assignment_query() const { return separator_offset() != std::string::npos; }
   // Texts that each content has in which one of these functions finds something. In lower case, unless exact.
   const std::vector<std::string>& required_substrings() const { return required_substrings_; }
   bool might_match(std::string_view content) const;  // whether it has them

@@ -16,7 +16,7 @@ using testing::SizeIs;
 using testing::StartsWith;
 
 std::vector<std::string> positions(Format format, std::string_view content) {
-  EXPECT_TRUE(check_format(format, content)) << content;
+  EXPECT_TRUE(validate_syntax(format, content)) << content;
   std::vector<std::string> out;
   for_each_key(format, content, [&](const KeyPosition& key) { out.push_back(fmt::format("{}:{}", key.line, key.path)); });
   return out;
@@ -60,10 +60,10 @@ TEST(KeyPlaces, FindLinesInTomlAndProperties) {
 TEST(KeyPlaces, HaveTheNamesOfFlatKeys) {
   const std::string_view json = R"({"a":{"b":[{"c":1},2]},"8080":{"d":true}})";
   for (const Format format : {Format::json, Format::yaml}) {
-    const FlatDocuments flat = flatten(format, json).value();
+    const FlatDocuments flat = flatten_config(format, json).value();
     std::vector<std::string> all;
     for_each_key(format, json, [&](const KeyPosition& key) { all.emplace_back(key.path); });
-    for (const FlatKey& entry : flat.at(0).keys)
+    for (const FlatKeyValue& entry : flat.at(0).keys)
       EXPECT_THAT(all, testing::Contains(entry.key));
   }
 }

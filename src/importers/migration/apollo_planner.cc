@@ -40,7 +40,7 @@ struct PortalApplication {
 
 // The Open API has neither users nor roles, so these are the requests of the portal's own pages.
 Result<SourceClient> log_in_to_portal(const SourceOptions& options, json::value& system) {
-  TRY(SourceClient portal, SourceClient::make(options.url, options.ca_file));
+  TRY(SourceClient portal, SourceClient::create(options.url, options.ca_file));
   portal.add_header("Authorization", "Basic " + to_base64(options.user + ":" + options.password));
   TRY(const http::ClientResponse response, portal.send("GET", "/system-info"));
   boost::system::error_code parse_error;
@@ -118,7 +118,7 @@ class ApolloPlanBuilder {
 
   Result<MigrationPlan> build_from_environment(const std::string& config_service_url) && {
     const std::string& url = config_service_url.empty() ? options_.url : config_service_url;
-    TRY(SourceClient server, SourceClient::make(url, options_.ca_file));
+    TRY(SourceClient server, SourceClient::create(url, options_.ca_file));
     TRY(const http::ClientResponse response, server.send("GET", "/services/admin"));
     if (response.status != 200) return fail(errors::ApolloMoveSourceUnknown{.url = url});
     const std::string name = options_.environment.empty() ? std::string(kUnnamedEnvironment) : options_.environment;
@@ -144,13 +144,13 @@ class ApolloPlanBuilder {
         applications_[index->second].namespaces.push_back({.environment = name, .ns = ns});
         if (ns.is_public)
           plan_.applications[plan_.shared_application].anonymous_read |=
-              !source.access_by_application[plan_.shared_application].needs_credential;
+              !source.auth_by_application[plan_.shared_application].needs_credential;
       }
       PlannedApplication& planned = plan_.applications[application.id];
-      const ClientAuthInfo& access = source.access_by_application[application.id];
+      const ClientAuthInfo& access = source.auth_by_application[application.id];
       planned.anonymous_read |= !access.needs_credential;
-      if (!access.secrets.empty())
-        planned.comments.emplace_back(errors::PlanAccessKeys{.count = access.secrets.size(), .environment = name});
+      if (!access.secrets_by_key_id.empty())
+        planned.comments.emplace_back(errors::PlanAccessKeys{.count = access.secrets_by_key_id.size(), .environment = name});
     }
     return {};
   }

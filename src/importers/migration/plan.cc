@@ -10,7 +10,7 @@
 #include "base/text/text.h"
 #include "importers/migration/errors.h"
 #include "documents/keys/nested_keys.h"
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 #include "model/name_validation.h"
 
 namespace cc::importers {
@@ -23,7 +23,7 @@ class PlanWriter {
 
   std::string write(const MigrationPlan& plan) && {
     write_comment("", errors::PlanAbout{});
-    write_value("", "from", plan.product());
+    write_value("", "from", plan.product_name());
     write_value("", "server", plan.server_url);
     write_value("", "user", plan.user);
     write_value("", "shared_application", plan.shared_application);
@@ -123,53 +123,53 @@ class PlanReader {
  public:
   explicit PlanReader(MigrationPlan& plan) : plan_(plan) {}
 
-  void read(YamlFields& root) {
+  void read(YamlFieldReader& root) {
     std::string product;
     root.read_required("from", product, "nacos");
     plan_.kind = product == "nacos" ? SourceKind::nacos : SourceKind::apollo;
-    if (!product.empty() && product != plan_.product()) root.add_error("from", errors::PlanProductUnknown{});
+    if (!product.empty() && product != plan_.product_name()) root.add_error("from", errors::PlanProductUnknown{});
     root.read("shared_application", plan_.shared_application);
     root.read("exclude", plan_.exclude);
-    root.read_map("environments", [&](const std::string& name, YamlFields& fields) { read_environment(name, fields); });
+    root.read_map("environments", [&](const std::string& name, YamlFieldReader& fields) { read_environment(name, fields); });
     if (targets_.empty()) root.add_error("environments", errors::PlanMovesNothing{});
-    root.read_map("users", [&](const std::string& name, YamlFields& fields) {
+    root.read_map("users", [&](const std::string& name, YamlFieldReader& fields) {
       fields.read("name", plan_.users[name].display_name);
       fields.read("existing", plan_.users[name].use_existing);
     });
     // Applications and teams refer to each other.
-    root.read_section("teams", [&](YamlFields& teams) {
-      for (const YamlFields::Key& item : teams.keys()) {
+    root.read_section("teams", [&](YamlFieldReader& teams) {
+      for (const YamlFieldReader::Key& item : teams.keys()) {
         teams.has(item.name);
         plan_.teams.try_emplace(item.name);
       }
     });
-    root.read_map("applications", [&](const std::string& name, YamlFields& fields) { read_application(name, fields); });
+    root.read_map("applications", [&](const std::string& name, YamlFieldReader& fields) { read_application(name, fields); });
     if (plan_.kind == SourceKind::nacos) {
       root.read_required("server", plan_.server_url, "http://nacos:8848");
       validate_url(plan_.server_url, root, "server");
       root.read("user", plan_.user);
-      root.read_section("mappings", [&](YamlFields& fields) { read_mappings(fields); });
+      root.read_section("mappings", [&](YamlFieldReader& fields) { read_mappings(fields); });
     }
-    root.read_map("teams", [&](const std::string& name, YamlFields& fields) { read_team(plan_.teams[name], fields); });
+    root.read_map("teams", [&](const std::string& name, YamlFieldReader& fields) { read_team(plan_.teams[name], fields); });
   }
 
  private:
-  static void validate_reference(const auto& entries, const char* section, const std::string& name, YamlFields& fields,
+  static void validate_reference(const auto& entries, const char* section, const std::string& name, YamlFieldReader& fields,
                          const char* key) {
     if (!name.empty() && !entries.contains(name))
       fields.add_error(key, errors::PlanNameUnknown{.name = name, .section = section});
   }
-  static void validate_url(const std::string& text, YamlFields& fields, const char* key) {
+  static void validate_url(const std::string& text, YamlFieldReader& fields, const char* key) {
     if (!text.empty() && !text.starts_with("http://") && !text.starts_with("https://"))
       fields.add_error(key, errors::PlanNotAUrl{});
   }
-  static std::set<std::string> read_names(YamlFields& fields, const char* key) {
+  static std::set<std::string> read_names(YamlFieldReader& fields, const char* key) {
     std::vector<std::string> names;
     fields.read(key, names);
     return {names.begin(), names.end()};
   }
 
-  void read_environment(const std::string& name, YamlFields& fields) {
+  void read_environment(const std::string& name, YamlFieldReader& fields) {
     PlannedEnvironment& environment = plan_.environments[name];
     fields.read("to", environment.target);
     fields.read("description", environment.description);
@@ -190,7 +190,7 @@ class PlanReader {
       fields.add_error("to", errors::PlanValueTwice{.other = other->second});
   }
 
-  void read_application(const std::string& name, YamlFields& fields) {
+  void read_application(const std::string& name, YamlFieldReader& fields) {
     PlannedApplication& application = plan_.applications[name];
     fields.read("team", application.team);
     fields.read("description", application.description);
@@ -199,11 +199,11 @@ class PlanReader {
   }
 
   // A target needs no entry of its own, so that one more line divides a group further.
-  void read_mappings(YamlFields& fields) {
+  void read_mappings(YamlFieldReader& fields) {
     const bool are_all_open =
         !plan_.applications.empty() &&
         std::ranges::all_of(plan_.applications, [](const auto& item) { return item.second.anonymous_read; });
-    for (const YamlFields::Key& item : fields.keys()) {
+    for (const YamlFieldReader::Key& item : fields.keys()) {
       std::string& target = plan_.mappings[item.name].application;
       fields.read(item.name, target);
       if (const auto valid = validate(Mapping{MappingKind::nacos_group, item.name, target}); !valid)
@@ -212,7 +212,7 @@ class PlanReader {
     }
   }
 
-  void read_team(PlannedTeam& team, YamlFields& fields) {
+  void read_team(PlannedTeam& team, YamlFieldReader& fields) {
     fields.read("description", team.description);
     fields.read("existing", team.use_existing);
     team.admins = read_names(fields, "admins");
@@ -222,10 +222,10 @@ class PlanReader {
       validate_reference(plan_.users, "users", user, fields, "admins");
     for (const std::string& user : team.members)
       validate_reference(plan_.users, "users", user, fields, "members");
-    fields.read_list("roles", [&](YamlFields& role) {
+    fields.read_list("roles", [&](YamlFieldReader& role) {
       Grant grant;
       role.require("role", "viewer");
-      role.parse<Role>("role", grant.role, parse_role);
+      role.read_with_parser<Role>("role", grant.role, parse_role);
       role.read_required("environment", grant.scope.environment, "dev");
       role.read("application", grant.scope.application);
       role.read("team", grant.scope.team);
@@ -270,8 +270,8 @@ std::string serialize_plan(const MigrationPlan& plan, const std::function<std::s
 
 Result<MigrationPlan> parse_plan(std::string_view text, std::string_view file) {
   MigrationPlan plan;
-  YamlErrors yaml_errors(file);
-  TRYV(YamlFields::read_document(text, yaml_errors, {}, [&](YamlFields& root) { PlanReader(plan).read(root); }));
+  YamlErrorCollector yaml_errors(file);
+  TRYV(YamlFieldReader::read_document(text, yaml_errors, {}, [&](YamlFieldReader& root) { PlanReader(plan).read(root); }));
   if (yaml_errors.has_error_at("from") && plan.environments.empty()) return fail(errors::NotAPlan{.file = file});
   TRYV(yaml_errors.to_result());
   return plan;

@@ -69,7 +69,7 @@ struct MigrationPlan {
   std::vector<std::string> exclude{};  // patterns of names in the old server
   PlanComments not_migrated{};
 
-  std::string product() const { return kind == SourceKind::apollo ? "apollo" : "nacos"; }
+  std::string product_name() const { return kind == SourceKind::apollo ? "apollo" : "nacos"; }
 };
 
 // Those of the namespaces that move, and those of the groups.

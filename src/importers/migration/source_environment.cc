@@ -15,10 +15,10 @@ Result<SourceEnvironment> list_apollo(const std::string& environment_name, const
   result.configs = to_source_configs(result.apollo_applications, options.target.shared_application);
   bool is_any_open = false;
   for (const ApolloApplication& entry : result.apollo_applications) {
-    TRY(result.access_by_application[entry.id], server.fetch_client_auth(entry.id));
-    is_any_open = is_any_open || !result.access_by_application[entry.id].needs_credential;
+    TRY(result.auth_by_application[entry.id], server.fetch_client_auth(entry.id));
+    is_any_open = is_any_open || !result.auth_by_application[entry.id].needs_credential;
   }
-  result.access_by_application[options.target.shared_application] = {.needs_credential = !is_any_open};
+  result.auth_by_application[options.target.shared_application] = {.needs_credential = !is_any_open};
   result.fetch_configs = [shared = std::make_shared<ApolloClient>(std::move(server))](std::span<SourceConfig> configs,
                                                                           const HistoryFilter& needs_history) {
     return shared->fetch_configs(configs, needs_history);
@@ -39,7 +39,7 @@ Result<SourceEnvironment> list_nacos(const MigrationPlan& plan, const SourceOpti
   if (!names.empty()) {
     TRY(const bool is_open, server.allows_anonymous_read(names.front()));
     for (const auto& [application, planned] : plan.applications)
-      result.access_by_application[application].needs_credential = !is_open;
+      result.auth_by_application[application].needs_credential = !is_open;
   }
   result.fetch_configs = [id, shared = std::make_shared<NacosClient>(std::move(server))](std::span<SourceConfig> configs,
                                                                              const HistoryFilter& needs_history) {

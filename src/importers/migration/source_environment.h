@@ -19,7 +19,7 @@ namespace cc::importers {
 struct SourceEnvironment {
   std::string source_id{};                          // model/migration.h
   std::vector<SourceConfig> configs{};                 // without contents
-  std::map<std::string, ClientAuthInfo> access_by_application{};  // by application here
+  std::map<std::string, ClientAuthInfo> auth_by_application{};  // by application here
   std::vector<ApolloApplication> apollo_applications{};
   // Completes copies of `configs`.
   std::function<Result<>(std::span<SourceConfig>, const HistoryFilter&)> fetch_configs{};

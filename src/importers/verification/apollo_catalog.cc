@@ -22,18 +22,18 @@ constexpr std::size_t kAdminPageSize = 500;
 
 // The first of the source, and of the addresses that the config service names, that lists applications.
 Result<SourceClient> find_admin_service(const VerificationScope& scope) {
-  TRY(SourceClient config_service, SourceClient::make(scope.client_url(), scope.options.ca_file));
+  TRY(SourceClient config_service, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
   TRY(const http::ClientResponse services, config_service.send("GET", "/services/admin"));
   const json::value service_list = parse_json_or_null(services.body);
   if (!service_list.is_array() && scope.server_url.empty()) return fail(errors::VerificationNeedsConfigService{});
   std::vector<std::string> urls;
-  if (!scope.server_url.empty() && !scope.options.url.empty()) urls.push_back(scope.options.url);
+  if (!scope.server_url.empty() && !scope.source_options.url.empty()) urls.push_back(scope.source_options.url);
   for (const json::value& entry : array_or_empty(service_list))
     urls.push_back(string_field(entry, "homepageUrl"));
   Error cause = errors::ApolloAdminServiceMissing{};
   for (const std::string& url : urls) {
-    TRY(SourceClient admin, SourceClient::make(url, scope.options.ca_file));
-    if (!scope.options.token.empty()) admin.add_header("Authorization", scope.options.token);
+    TRY(SourceClient admin, SourceClient::create(url, scope.source_options.ca_file));
+    if (!scope.source_options.token.empty()) admin.add_header("Authorization", scope.source_options.token);
     const Result<json::value> listed = admin.get_json("/apps?page=0&size=1", kAdminAdvice);
     if (listed) return admin;
     cause = listed.error();
@@ -122,7 +122,7 @@ Result<> list_application(SourceClient& admin, ApolloApplication& application, b
     application.access_keys.push_back({.id = string_field(entry, "id"),
                                 .secret = string_field(entry, "secret"),
 
-                                .enforced = enabled && string_field(entry, "mode") != "1"});
+                                .is_enforced = enabled && string_field(entry, "mode") != "1"});
   }
   TRY(const json::value clusters, admin.get_json(base + "/clusters", kAdminAdvice));
   for (const json::value& entry : array_or_empty(clusters)) {
@@ -160,8 +160,8 @@ std::string swap_case(std::string name) {
 
 bool is_application_in_scope(const VerificationScope& scope, const std::string& application) {
   const auto matches = [&](const std::string& entry) { return equals_ignore_case(entry, application); };
-  if (!scope.options.applications.empty()) return std::ranges::any_of(scope.options.applications, matches);
-  return scope.options.target.application.empty() || matches(scope.options.target.application);
+  if (!scope.source_options.applications.empty()) return std::ranges::any_of(scope.source_options.applications, matches);
+  return scope.source_options.target.application.empty() || matches(scope.source_options.target.application);
 }
 
 Result<ApolloCatalog> read_apollo_catalog(const VerificationScope& scope) {

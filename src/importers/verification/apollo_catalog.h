@@ -42,7 +42,7 @@ struct ApolloNamespace {
 
 struct ApolloAccessKey {
   std::string id, secret;
-  bool enforced = false;  // enabled, and not only to log requests without a signature
+  bool is_enforced = false;  // enabled, and not only to log requests without a signature
 };
 
 struct ApolloApplication {

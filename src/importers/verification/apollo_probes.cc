@@ -1,6 +1,6 @@
 // Apollo's config service enters each reader into its lists of instances. So it gets the questions that add no entry:
 // those of the instances that it has recorded, and those that it answers with 401 or 404. For the others, the answer
-// is made from its releases, unless VerificationScope::read_all.
+// is made from its releases, unless VerificationScope::allow_instance_registration.
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -184,9 +184,9 @@ class ApolloProbePlanner {
 
   void collect_target_configs() {
     for (const auto& [address, config] : scope_.target_configs) {
-      const bool is_shared = address.application == scope_.options.target.shared_application;
+      const bool is_shared = address.application == scope_.source_options.target.shared_application;
       if (!is_shared && !is_application_in_scope(scope_, address.application)) continue;
-      if (!is_shared && !config.imported && resolver_.find_application(address.application) == nullptr) {
+      if (!is_shared && !config.is_imported && resolver_.find_application(address.application) == nullptr) {
         plan_.limitations[Limitation::target_only].insert(address.application);
         continue;
       }
@@ -194,7 +194,7 @@ class ApolloProbePlanner {
       const std::string name = to_namespace_name(address);
       NamespaceVariants& variants = is_shared ? public_namespaces_[name] : reads_[{address.application, name}];
       variants.clusters.insert(address.cluster);
-      if (config.secret) secret_namespaces_.emplace(address.application, name);
+      if (config.is_secret) secret_namespaces_.emplace(address.application, name);
       for (const GrayRule& rule : config.gray_rules)
         add_target_gray_clients(address, rule, variants);
     }
@@ -204,7 +204,7 @@ class ApolloProbePlanner {
     const std::string name = to_namespace_name(address);
     if (!can_probe(rule)) {
       if (is_selected(address.application, address.cluster, name))
-        plan_.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::target_gray_release});
+        plan_.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::target_gray_release});
       return;
     }
     StringSet labels;
@@ -299,10 +299,10 @@ class ApolloProbePlanner {
 
   bool is_selected(const std::string& application, const std::string& cluster, const std::string& name) const {
     const std::string config = name + std::string(is_text_namespace(name) ? "" : kPropertiesSuffix);
-    const std::string& only_cluster = scope_.options.target.cluster;
-    return (is_application_in_scope(scope_, application) || application == scope_.options.target.shared_application) &&
+    const std::string& only_cluster = scope_.source_options.target.cluster;
+    return (is_application_in_scope(scope_, application) || application == scope_.source_options.target.shared_application) &&
            (only_cluster.empty() || cluster == only_cluster) &&
-           scope_.filter(fmt::format("{}+{}+{}", application, cluster, scope_.options.url.empty() ? config : name),
+           scope_.name_filter(fmt::format("{}+{}+{}", application, cluster, scope_.source_options.url.empty() ? config : name),
                           config);
   }
 
@@ -330,14 +330,14 @@ class ApolloProbePlanner {
         .variant = variant,
         .format = format,
         .source_path = path + build_query(client, client.ip.empty() ? kProbeClientIp : client.ip),
-        .target_path = fmt::format("/apollo/{}{}{}", percent_encode(scope_.options.target.environment), path, query),
+        .target_path = fmt::format("/apollo/{}{}{}", percent_encode(scope_.source_options.target.environment), path, query),
         .credential = get_credential(reader),
         .is_secret_in_target =
-            secret_namespaces_.contains({reader, name}) || secret_namespaces_.contains({scope_.options.target.shared_application, name})};
+            secret_namespaces_.contains({reader, name}) || secret_namespaces_.contains({scope_.source_options.target.shared_application, name})};
     if (format != ResponseFormat::apollo_namespace) probe.name += fmt::format(" ({})", route.substr(1));
     // An older Apollo has no raw files, and would answer 404.
     const bool route_is_optional = route == kRawRoute && !found.empty();
-    if (!scope_.read_all && (route_is_optional || !is_recorded(client, found))) {
+    if (!scope_.allow_instance_registration && (route_is_optional || !is_recorded(client, found))) {
       probe.expected_content = make_expected_content(found, format);
       plan_.limitations[Limitation::apollo_responses_derived].insert(probe.target_path);
     }
@@ -359,7 +359,7 @@ class ApolloProbePlanner {
     if (const auto supplied = scope_.source_secrets.find(reader); supplied != scope_.source_secrets.end()) {
       it->second = std::make_shared<const Credential>(Credential{.name = reader, .apollo_secret = supplied->second});
     } else if (const ApolloApplication* const application = resolver_.find_application(reader)) {
-      const auto key = std::ranges::find_if(application->access_keys, &ApolloAccessKey::enforced);
+      const auto key = std::ranges::find_if(application->access_keys, &ApolloAccessKey::is_enforced);
       if (key != application->access_keys.end()) it->second = make_signing_credential(reader, *key);
     }
     return it->second;
@@ -370,7 +370,7 @@ class ApolloProbePlanner {
   void add_access_probes() {
     for (auto& [read, probe] : access_probes_) {
       const std::string& reader = read.first;
-      probe.access_only = true;
+      probe.checks_access_only = true;
       probe.source_path = fmt::format("/configs/{}/{}/{}", percent_encode(reader), kDefaultCluster, kNoSuchNamespace);
       probe.credential = anonymous_credential();
       plan_.probes.push_back(probe);
@@ -402,7 +402,7 @@ class ApolloProbePlanner {
 Result<ProbePlan> plan_apollo_probes(const VerificationScope& scope) {
   TRY(const ApolloCatalog catalog, read_apollo_catalog(scope));
   ProbePlan plan = ApolloProbePlanner(scope, catalog).build();
-  TRY(plan.source_client, SourceClient::make(scope.client_url(), scope.options.ca_file));
+  TRY(plan.source_client, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
   return plan;
 }
 

@@ -28,20 +28,20 @@ class ConsulProbePlanner {
   explicit ConsulProbePlanner(const VerificationScope& scope) : scope_(scope) {}
 
   Result<> read_keys() {
-    if (scope_.options.url.empty()) {
+    if (scope_.source_options.url.empty()) {
       for (const ZipEntry& file : scope_.export_files)
         add_entries(parse_json_or_null(file.content), "key", "value", "flags");
       plan_.limitations.try_emplace(Limitation::export_only);
       return {};
     }
-    TRY(SourceClient server, SourceClient::make(scope_.options.url, scope_.options.ca_file));
-    if (!scope_.options.token.empty()) plan_.source_auth_headers = {{"X-Consul-Token", scope_.options.token}};
-    const std::string path = fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(scope_.options.strip_prefix, true));
+    TRY(SourceClient server, SourceClient::create(scope_.source_options.url, scope_.source_options.ca_file));
+    if (!scope_.source_options.token.empty()) plan_.source_auth_headers = {{"X-Consul-Token", scope_.source_options.token}};
+    const std::string path = fmt::format("/v1/kv/{}?recurse&consistent", percent_encode(scope_.source_options.strip_prefix, true));
     TRY(const http::ClientResponse response, server.send("GET", path, {}, plan_.source_auth_headers));
     if (response.status != 200 && response.status != 404) return fail(server.response_error(path, response, errors::ConsulAccessAdvice{}));
     add_entries(parse_json_or_null(response.body), "Key", "Value", "Flags");
     if (response.header("X-Consul-Results-Filtered-By-ACLs") == "true")
-      plan_.findings.push_back({.request = scope_.options.strip_prefix + "*", .kind = Finding::Kind::incomplete_list});
+      plan_.findings.push_back({.subject = scope_.source_options.strip_prefix + "*", .kind = Finding::Kind::incomplete_list});
     TRY(const http::ClientResponse without_token, server.send("GET", path));
     const json::value readable = parse_json_or_null(without_token.body);
     for (const json::value& entry : array_or_empty(readable))
@@ -53,7 +53,7 @@ class ConsulProbePlanner {
   ProbePlan build(const importers::ImportedConfigs& source, bool has_exclusions) && {
     std::set<ConfigAddress> listed;
     for (const importers::SourceConfig& config : source.configs) {
-      const ConfigAddress address{.environment = scope_.options.target.environment,
+      const ConfigAddress address{.environment = scope_.source_options.target.environment,
                           .application = config.application,
                           .cluster = config.cluster,
                           .name = config.name};
@@ -61,13 +61,13 @@ class ConsulProbePlanner {
       report_gray_releases(scope_, address, plan_);
     }
     const bool is_selection =
-        has_exclusions || !scope_.options.applications.empty() || !scope_.options.target.application.empty();
+        has_exclusions || !scope_.source_options.applications.empty() || !scope_.source_options.target.application.empty();
     for (const auto& entry : values_) {
       if (probed_keys_.contains(entry.first)) continue;
       if (is_selection) {
         plan_.limitations[Limitation::excluded].insert(entry.first);
       } else {
-        plan_.findings.push_back({.request = entry.first, .kind = Finding::Kind::missing});
+        plan_.findings.push_back({.subject = entry.first, .kind = Finding::Kind::missing});
       }
     }
     if (plan_.source_client)
@@ -81,9 +81,9 @@ class ConsulProbePlanner {
   void add_entries(const json::value& entries, std::string_view key, std::string_view value, std::string_view flags) {
     for (const json::value& entry : array_or_empty(entries)) {
       const std::string name = string_field(entry, key), number = string_field(entry, flags);
-      if (name.ends_with('/') || !name.starts_with(scope_.options.strip_prefix)) continue;
+      if (name.ends_with('/') || !name.starts_with(scope_.source_options.strip_prefix)) continue;
       values_[name] = {.exists = true,
-                       .keys = {{"Flags", json::value(number.empty() ? "0" : number)}},
+                       .values_by_key = {{"Flags", json::value(number.empty() ? "0" : number)}},
                        .text = from_base64(string_field(entry, value)).value_or("")};
     }
   }
@@ -91,7 +91,7 @@ class ConsulProbePlanner {
   // The keys from which the import says that it has made a config.
   std::vector<std::string> source_keys(const std::string& source) const {
     // A file of Spring is named without its folder.
-    for (const std::string& key : {source, scope_.options.strip_prefix + source, "config/" + source}) {
+    for (const std::string& key : {source, scope_.source_options.strip_prefix + source, "config/" + source}) {
       if (values_.contains(key)) return {key};
     }
     std::vector<std::string> keys;
@@ -116,7 +116,7 @@ class ConsulProbePlanner {
                       .target_path = "/v1/kv/" + percent_encode(address.to_string(), true),
                       .credential = protected_key == keys.end() ? anonymous_credential() : nullptr,
                       .expected_content = [content = values_.at(keys.front())] { return content; },
-                      .is_secret_in_target = scope_.target_config(address).secret};
+                      .is_secret_in_target = scope_.target_config(address).is_secret};
     if (!keys.front().ends_with(source)) {
       json::object properties;
       for (const std::string& entry : keys) {

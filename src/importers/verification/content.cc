@@ -44,7 +44,7 @@ std::optional<ObservedContent> parse_spring_content(const json::value& body) {
       if (taken.contains(strip_list_index(key))) {
         overridden.insert(strip_list_index(key));
       } else {
-        content.keys.emplace(key, value);
+        content.values_by_key.emplace(key, value);
         order.emplace_back(key);
       }
     }
@@ -64,12 +64,12 @@ std::optional<ObservedContent> parse_object_content(const json::value& keys) {
 // Without an order: Apollo writes these files from a hash table.
 ObservedContent parse_properties_content(const std::string& text) {
   ObservedContent content{.exists = true};
-  if (!check_format(Format::properties, text)) return {.exists = true, .text = text};
-  const Result<FlatDocuments> documents = flatten(Format::properties, text);
+  if (!validate_syntax(Format::properties, text)) return {.exists = true, .text = text};
+  const Result<FlatDocuments> documents = flatten_config(Format::properties, text);
   if (!documents) return {.exists = true, .text = text};
   for (const FlatDocument& document : *documents) {
-    for (const FlatKey& entry : document.keys)
-      content.keys[entry.key] = entry.value;
+    for (const FlatKeyValue& entry : document.keys)
+      content.values_by_key[entry.key] = entry.value;
   }
   return content;
 }
@@ -100,7 +100,7 @@ std::optional<ObservedContent> parse_consul_content(const json::value& body) {
   const json::value& entry = array_or_empty(body).front();
   std::optional<std::string> value = from_base64(string_field(entry, "Value"));
   if (!value) return std::nullopt;
-  return ObservedContent{.exists = true, .keys = {{"Flags", json::value(string_field(entry, "Flags"))}}, .text = *std::move(value)};
+  return ObservedContent{.exists = true, .values_by_key = {{"Flags", json::value(string_field(entry, "Flags"))}}, .text = *std::move(value)};
 }
 
 std::string_view json_type(const json::value& value) {
@@ -146,14 +146,14 @@ ObservedContent content_from_keys(const json::object& keys) {
   ObservedContent content{.exists = true};
   std::vector<std::string>& order = content.key_orders.emplace_back();
   for (const auto& [key, value] : keys) {
-    content.keys.emplace(key, value);
+    content.values_by_key.emplace(key, value);
     order.emplace_back(key);
   }
   return content;
 }
 
 ObservedContent content_from_properties(const json::object& keys) {
-  FlatKeys flat;
+  FlatKeyValues flat;
   flat.reserve(keys.size());
   for (const auto& [key, value] : keys)
     flat.push_back({.key = std::string(key), .value = std::string(value.as_string())});
@@ -186,17 +186,17 @@ std::optional<ObservedContent> parse_content(ResponseFormat format, const http::
 
 std::vector<Finding> compare_contents(const ObservedContent& expected, const ObservedContent& actual) {
   using enum Finding::Kind;
-  if (expected.exists != actual.exists) return {{.request = {}, .kind = expected.exists ? missing : extra}};
+  if (expected.exists != actual.exists) return {{.subject = {}, .kind = expected.exists ? missing : extra}};
   std::vector<Finding> out;
   const auto add = [&](Finding::Kind kind, const std::string& key, std::string detail = {}) {
-    out.push_back({.request = {}, .kind = kind, .key = key, .detail = std::move(detail)});
+    out.push_back({.subject = {}, .kind = kind, .key = key, .detail = std::move(detail)});
   };
   if (expected.text != actual.text) add(text_mismatch, "", std::to_string(first_different_line(expected.text, actual.text)));
   if (!expected.config_type.empty() && expected.config_type != actual.config_type) add(type_mismatch, "", fmt::format("{} -> {}", expected.config_type, actual.config_type));
   if (expected.encrypted_data_key != actual.encrypted_data_key) add(data_key_mismatch, "");
-  for (const auto& [key, old_value] : expected.keys) {
-    const auto found = actual.keys.find(key);
-    if (found == actual.keys.end()) {
+  for (const auto& [key, old_value] : expected.values_by_key) {
+    const auto found = actual.values_by_key.find(key);
+    if (found == actual.values_by_key.end()) {
       add(missing, key);
     } else if (json_type(old_value) != json_type(found->second)) {
       add(type_mismatch, key, fmt::format("{} -> {}", json_type(old_value), json_type(found->second)));
@@ -204,8 +204,8 @@ std::vector<Finding> compare_contents(const ObservedContent& expected, const Obs
       add(value_mismatch, key);
     }
   }
-  for (const auto& entry : actual.keys) {
-    if (!expected.keys.contains(entry.first)) add(extra, entry.first);
+  for (const auto& entry : actual.values_by_key) {
+    if (!expected.values_by_key.contains(entry.first)) add(extra, entry.first);
   }
   if (const auto moved = first_moved_key(expected, actual)) add(order_mismatch, *moved);
   return out;

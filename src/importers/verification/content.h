@@ -18,7 +18,7 @@ namespace cc::verification {
 
 struct ObservedContent {
   bool exists = false;
-  std::map<std::string, boost::json::value> keys{};
+  std::map<std::string, boost::json::value> values_by_key{};
   std::vector<std::vector<std::string>> key_orders{};  // lists of keys whose order an application can rely on
   std::string text{};
   std::string config_type{};      // Nacos; empty: unknown

@@ -36,7 +36,7 @@ struct Finding {
     encrypted_in_export,
     incomplete_list,
   };
-  std::string request;  // Question::name, the key of a config, or a namespace
+  std::string subject;  // Question::name, the key of a config, or a namespace
   Kind kind = Kind::value_mismatch;
   std::string key{};     // inside the config; empty: the whole config
   std::string detail{};  // type: "boolean -> string"; text: the first line that differs; failed: the status

@@ -35,7 +35,7 @@ class NacosCatalogReader {
     TRYV(list_namespaces());
     TRY(const json::array items, read_pages(server_, list_path(catalog_.tenant)));
     for (const json::value& entry : items)
-      catalog_.configs[{string_field(entry, is_v3() ? "groupName" : "group"), string_field(entry, "dataId")}].listed = true;
+      catalog_.configs[{string_field(entry, is_v3() ? "groupName" : "group"), string_field(entry, "dataId")}].is_listed = true;
     // Pages that have shifted repeat a config, and leave out another one.
     if (catalog_.configs.size() != items.size()) return fail(errors::NacosChangedDuringImport{});
     // Only an administrator may list clients, and Nacos 1 cannot.
@@ -46,7 +46,7 @@ class NacosCatalogReader {
       entries.push_back(&entry);
     TRYV(read_in_parallel(server_, entries.size(), [&](SourceClient& worker, std::size_t index) {
       auto& [name, config] = *entries[index];
-      if (!read_beta(worker, name, config) || !read_tags(worker, name, config)) config.gray_unknown = true;
+      if (!read_beta(worker, name, config) || !read_tags(worker, name, config)) config.is_gray_state_unknown = true;
       return Result<>();
     }));
     return std::move(catalog_);
@@ -187,7 +187,7 @@ class NacosCatalogReader {
       if (gray_name.starts_with(kTagGrayPrefix)) {
         config.tags.insert(gray_name.substr(kTagGrayPrefix.size()));
       } else if (!gray_name.empty()) {  // a plugin has its own rules
-        config.gray_unknown = true;
+        config.is_gray_state_unknown = true;
       }
     }
     return {};
@@ -211,8 +211,8 @@ std::string NacosCatalog::v3_query(const NacosConfigName& name) const {
                      percent_encode(tenant));
 }
 
-Result<NacosCatalog> read_nacos_catalog(SourceClient& server, const std::string& namespace_id) {
-  return NacosCatalogReader(server, namespace_id).read();
+Result<NacosCatalog> read_nacos_catalog(SourceClient& client, const std::string& namespace_id) {
+  return NacosCatalogReader(client, namespace_id).read();
 }
 
 }  // namespace cc::verification

@@ -17,10 +17,10 @@ struct NacosConfigName {
 };
 
 struct NacosConfig {
-  bool listed = false;  // otherwise clients only listen to it
+  bool is_listed = false;  // otherwise clients only listen to it
   StringSet beta_ips{};
   StringSet tags{};  // for which it may have another content
-  bool gray_unknown = false;
+  bool is_gray_state_unknown = false;
 };
 
 struct NacosCatalog {
@@ -34,7 +34,7 @@ struct NacosCatalog {
   std::string v3_query(const NacosConfigName& name) const;
 };
 
-// `server` is logged in. `namespace_id`: of the namespace; "public" for the one without an ID.
-Result<NacosCatalog> read_nacos_catalog(SourceClient& server, const std::string& namespace_id);
+// `client` is logged in. `namespace_id`: of the namespace; "public" for the one without an ID.
+Result<NacosCatalog> read_nacos_catalog(SourceClient& client, const std::string& namespace_id);
 
 }  // namespace cc::verification

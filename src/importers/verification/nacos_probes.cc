@@ -32,7 +32,7 @@ std::map<NacosConfigName, ObservedContent> parse_export_contents(std::span<const
       contents[{file.name.substr(0, slash), file.name.substr(slash + 1)}] = {.exists = true, .text = file.content};
     if (file.name != ".metadata.yml") continue;
     for (const FlatDocument& document : importers::parse_spring_documents("metadata.yml", file.content)) {
-      for (const FlatKey& entry : document.keys) {
+      for (const FlatKeyValue& entry : document.keys) {
         const std::size_t dot = entry.key.find('.');
         if (dot != std::string::npos) metadata[entry.key.substr(0, dot)][entry.key.substr(dot + 1)] = entry.value;
       }
@@ -66,7 +66,7 @@ class NacosProbePlanner {
   }
 
   Result<ProbePlan> build_from_server(const RequestSender& send_to_target) && {
-    TRY(SourceClient admin, importers::connect_to_nacos(scope_.options));
+    TRY(SourceClient admin, importers::connect_to_nacos(scope_.source_options));
     TRY(catalog_, read_nacos_catalog(admin, namespace_id_));
     plan_.source_auth_headers = admin.headers();
     TRY(SourceClient anonymous, connect_as("", ""));
@@ -74,10 +74,10 @@ class NacosProbePlanner {
     plan_.source_client = std::move(anonymous);
     StringSet listed;
     for (const auto& [name, config] : catalog_.configs) {
-      if (!select(name, config.listed)) continue;
-      if (config.listed) listed.insert(name.to_string());
+      if (!select(name, config.is_listed)) continue;
+      if (config.is_listed) listed.insert(name.to_string());
       plan_.probes.push_back(make_probe(name));
-      if (!has_v1_api_ && config.listed && is_encrypted_in_nacos(name.data_id))
+      if (!has_v1_api_ && config.is_listed && is_encrypted_in_nacos(name.data_id))
         TRYV(expect_decrypted(admin, name, plan_.probes.back()));
       add_gray_probes(name, config);
     }
@@ -96,11 +96,11 @@ class NacosProbePlanner {
  private:
   ConfigAddress to_address(const NacosConfigName& name) const { return mappings_.resolve_nacos_address(namespace_id_, name.group, name.data_id); }
   void add_finding(const std::string& subject, Finding::Kind kind) {
-    plan_.findings.push_back({.request = subject, .kind = kind});
+    plan_.findings.push_back({.subject = subject, .kind = kind});
   }
 
   Result<SourceClient> connect_as(const std::string& user, const std::string& password) const {
-    importers::SourceOptions options = scope_.options;
+    importers::SourceOptions options = scope_.source_options;
     options.user = user;
     options.password = password;
     return importers::connect_to_nacos(options);
@@ -108,7 +108,7 @@ class NacosProbePlanner {
 
   // Nacos 3 can turn off the reads of version 1. It may need a login for its lists, and none for its clients.
   Result<> detect_client_api(SourceClient& admin, SourceClient& anonymous) {
-    const auto first = std::ranges::find_if(catalog_.configs, [](const auto& entry) { return entry.second.listed; });
+    const auto first = std::ranges::find_if(catalog_.configs, [](const auto& entry) { return entry.second.is_listed; });
     if (first == catalog_.configs.end()) return {};
     if (catalog_.is_v3) {
       TRY(const http::ClientResponse response, admin.send("GET", make_probe(first->first).source_path));
@@ -121,13 +121,13 @@ class NacosProbePlanner {
 
   // Returns whether the config is to be compared.
   bool select(const NacosConfigName& name, bool is_listed) {
-    const importers::SourceOptions& options = scope_.options;
+    const importers::SourceOptions& options = scope_.source_options;
     const ConfigAddress address = to_address(name);
     const bool is_selected = !options.applications.empty()
                                ? std::ranges::count(options.applications, name.group) > 0
                                : options.target.application.empty() || address.application == options.target.application;
     if (is_selected && is_listed) listed_.insert(address);
-    if (is_selected && scope_.filter(name.to_string(), address.name)) return true;
+    if (is_selected && scope_.name_filter(name.to_string(), address.name)) return true;
     plan_.limitations[Limitation::excluded].insert(name.to_string());
     return false;
   }
@@ -143,7 +143,7 @@ class NacosProbePlanner {
             .source_path = path,
             .target_path = "/nacos" + path,
             .credential = allows_anonymous_ ? anonymous_credential() : nullptr,
-            .is_secret_in_target = scope_.target_config(address).secret};
+            .is_secret_in_target = scope_.target_config(address).is_secret};
   }
 
   // A read of version 3 is always encrypted. If Nacos can decrypt it, it shows what the client makes of it.
@@ -182,7 +182,7 @@ class NacosProbePlanner {
     for (const std::string& ip : config.beta_ips)
       add("ip", "X-Forwarded-For", "X-Config-Instance", ip);
     // A read of version 3 has no tag.
-    if (config.gray_unknown || (!has_v1_api_ && !config.tags.empty()))
+    if (config.is_gray_state_unknown || (!has_v1_api_ && !config.tags.empty()))
       add_finding(name.to_string(), Finding::Kind::source_gray_release);
     if (!has_v1_api_) return;
     for (const std::string& tag : config.tags)
@@ -201,7 +201,7 @@ class NacosProbePlanner {
     TRY(const http::ClientResponse response, send_to_target(login));
     const std::string token = importers::string_field(parse_json_or_null(response.body), "accessToken");
     if (token.empty()) {
-      plan_.findings.push_back({.request = login.target, .kind = Finding::Kind::credential_denied, .detail = user});
+      plan_.findings.push_back({.subject = login.target, .kind = Finding::Kind::credential_denied, .detail = user});
       return {};
     }
     const auto credential = std::make_shared<const Credential>(
@@ -210,7 +210,7 @@ class NacosProbePlanner {
       Probe probe = plan_.probes[index];
       if (probe.variant != ProbeVariant::plain) continue;
       probe.credential = credential;
-      probe.access_only = true;
+      probe.checks_access_only = true;
       plan_.probes.push_back(std::move(probe));
     }
     return {};
@@ -218,7 +218,7 @@ class NacosProbePlanner {
 
   void report_other_namespaces() {
     for (const std::string& other : catalog_.other_namespaces) {
-      const bool shares = mappings_.resolve(MappingKind::nacos_namespace, other) == scope_.options.target.environment;
+      const bool shares = mappings_.resolve(MappingKind::nacos_namespace, other) == scope_.source_options.target.environment;
       if (shares && !scope_.skipped_namespaces.contains(other)) {
         add_finding(other, Finding::Kind::shared_environment);
       } else {
@@ -239,12 +239,12 @@ class NacosProbePlanner {
 }  // namespace
 
 Result<ProbePlan> plan_nacos_probes(const VerificationScope& scope, const std::string& namespace_id, const RequestSender& send_to_target) {
-  TRY(NameMappings mappings, scope.options.target.load_mappings());
+  TRY(NameMappings mappings, scope.source_options.target.load_mappings());
   // Each config would differ for this one cause.
-  if (mappings.resolve(MappingKind::nacos_namespace, namespace_id) != scope.options.target.environment)
-    return ProbePlan{.findings = {{.request = namespace_id, .kind = Finding::Kind::namespace_not_mapped}}};
+  if (mappings.resolve(MappingKind::nacos_namespace, namespace_id) != scope.source_options.target.environment)
+    return ProbePlan{.findings = {{.subject = namespace_id, .kind = Finding::Kind::namespace_not_mapped}}};
   NacosProbePlanner planner(scope, std::move(mappings), namespace_id);
-  if (scope.options.url.empty()) return std::move(planner).build_from_export();
+  if (scope.source_options.url.empty()) return std::move(planner).build_from_export();
   return std::move(planner).build_from_server(send_to_target);
 }
 

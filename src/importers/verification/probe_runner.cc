@@ -31,11 +31,11 @@ void append_headers(Headers& headers, const Headers& extra) {
 
 // Only the status, because the body of an error may quote a config.
 Finding failure_finding(Finding::Kind kind, const http::ClientResponse& response) {
-  return {.request = {}, .kind = kind, .detail = std::to_string(response.status)};
+  return {.subject = {}, .kind = kind, .detail = std::to_string(response.status)};
 }
 
 Finding denial_finding(const Credential& credential) {
-  return {.request = {},
+  return {.subject = {},
           .kind = credential.name.empty() ? Finding::Kind::anonymous_denied : Finding::Kind::credential_denied,
           .detail = credential.name};
 }
@@ -57,7 +57,7 @@ class ProbeRunner {
     TRY(const http::ClientResponse actual, send_to_target(probe, probe.credential.get(), thread));
     if (!is_conclusive(actual)) return ProbeResults{.findings = {failure_finding(target_failed, actual)}};
     if (is_access_denied(expected) && actual.status == 200)
-      return ProbeResults{.findings = {{.request = {}, .kind = access_widened, .detail = probe.credential->name}}};
+      return ProbeResults{.findings = {{.subject = {}, .kind = access_widened, .detail = probe.credential->name}}};
     if (!is_access_denied(expected) && is_access_denied(actual) && !scope_.target_access_keys.contains(probe.application))
       return ProbeResults{.findings = {denial_finding(*probe.credential)}};
     return ProbeResults{};
@@ -73,7 +73,7 @@ class ProbeRunner {
       if (!expected) return ProbeResults{.findings = {failure_finding(Finding::Kind::source_failed, response)}};
     }
     ProbeResults out{.content_count = expected->exists ? 1u : 0u,
-                .key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->keys.size()};
+                .key_count = probe.format == ResponseFormat::consul_entry ? 0 : expected->values_by_key.size()};
     TRY(const http::ClientResponse response, read_from_target(probe, thread, out.findings));
     if (const std::optional<ObservedContent> actual = parse_content(probe.format, response)) {
       std::ranges::move(compare_contents(*expected, *actual), std::back_inserter(out.findings));
@@ -155,7 +155,7 @@ ProbeResults merge_results(const std::vector<Probe>& probes, std::vector<ProbeRe
     for (Finding& finding : results[index].findings) {
       if (finding.is_content_mismatch()) finding.variant = probe.variant;
       if (finding.variant != ProbeVariant::plain && different.contains(probe.config_id)) continue;
-      finding.request = probe.name;
+      finding.subject = probe.name;
       finding.application = probe.application;
       merged.findings.push_back(std::move(finding));
     }
@@ -173,7 +173,7 @@ Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan&
   const auto run_one = [&](std::size_t index, std::size_t thread) -> Result<> {
     const Probe& probe = plan.probes[index];
     TRY(results[index],
-        probe.access_only ? runner.compare_access(probe, thread) : runner.compare_content(probe, thread));
+        probe.checks_access_only ? runner.compare_access(probe, thread) : runner.compare_content(probe, thread));
     const std::scoped_lock lock(progress);
     on_progress();
     return {};

@@ -13,11 +13,11 @@ std::shared_ptr<const Credential> anonymous_credential() {
 }
 
 bool VerificationScope::is_selected(const ConfigAddress& address) const {
-  const ImportTarget& target = options.target;
+  const ImportTarget& target = source_options.target;
   const bool is_in_target = (target.application.empty() || address.application == target.application) &&
                             (target.cluster.empty() || address.cluster == target.cluster);
   return (is_in_target || address.application == target.shared_application) &&
-         filter(address.application + "/" + address.name, address.name);
+         name_filter(address.application + "/" + address.name, address.name);
 }
 
 const TargetConfig& VerificationScope::target_config(const ConfigAddress& address) const {
@@ -41,23 +41,23 @@ void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const
   for (auto& [application, probe] : probes) {
     probe.credential = anonymous_credential();
     probe.expected_content = nullptr;
-    probe.access_only = true;
+    probe.checks_access_only = true;
     plan.probes.push_back(std::move(probe));
   }
 }
 
-void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& listed, ProbePlan& plan) {
+void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses, ProbePlan& plan) {
   std::set<std::pair<std::string, std::string>> clusters;
-  for (const ConfigAddress& address : listed)
+  for (const ConfigAddress& address : source_addresses)
     clusters.emplace(address.application, address.cluster);
-  const importers::SourceOptions& options = scope.options;
+  const importers::SourceOptions& options = scope.source_options;
   const bool is_whole_source = options.applications.empty() && options.target.application.empty();
   for (const auto& [address, config] : scope.target_configs) {
-    if (listed.contains(address) || !scope.is_selected(address)) continue;
+    if (source_addresses.contains(address) || !scope.is_selected(address)) continue;
     const bool in_scope = is_whole_source || address.application == options.target.application ||
                            std::ranges::count(options.applications, address.application) > 0;
-    if (clusters.contains({address.application, address.cluster}) || (config.imported && in_scope)) {
-      plan.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::extra});
+    if (clusters.contains({address.application, address.cluster}) || (config.is_imported && in_scope)) {
+      plan.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::extra});
     } else if (in_scope) {
       plan.limitations[Limitation::target_only].insert(address.application);
     }
@@ -66,7 +66,7 @@ void report_extra_configs(const VerificationScope& scope, const std::set<ConfigA
 
 void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan) {
   if (scope.is_selected(address) && !scope.target_config(address).gray_rules.empty())
-    plan.findings.push_back({.request = address.to_string(), .kind = Finding::Kind::target_gray_release});
+    plan.findings.push_back({.subject = address.to_string(), .kind = Finding::Kind::target_gray_release});
 }
 
 bool can_probe(const GrayRule& rule) {

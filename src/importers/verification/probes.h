@@ -45,30 +45,30 @@ struct Probe {
   Headers source_headers{}, target_headers{};
   std::shared_ptr<const Credential> credential{};  // null: unknown, so the logins of the user who verifies
   std::function<ObservedContent()> expected_content{};                // if set, the old server is not asked
-  bool access_only = false;                        // compares only whether the request is refused
+  bool checks_access_only = false;                        // compares only whether the request is refused
   bool is_secret_in_target = false;
 };
 
 struct TargetConfig {
-  bool secret = false;
-  bool imported = false;  // from this product
+  bool is_secret = false;
+  bool is_imported = false;  // from this product
   std::vector<GrayRule> gray_rules{};
 };
 
 // What to verify: one environment.
 struct VerificationScope {
-  importers::SourceOptions options;
+  importers::SourceOptions source_options;
   std::string server_url{};  // from which applications read, unless that is options.url
   std::span<const ZipEntry> export_files{};
   // --include and --exclude, for the name of a config in the source and its name here.
-  std::function<bool(const std::string& source, const std::string& name)> filter;
+  std::function<bool(const std::string& source, const std::string& name)> name_filter;
   std::map<ConfigAddress, TargetConfig> target_configs{};
   std::map<std::string, std::string> source_secrets{};  // by Apollo's application, or by Nacos' user
   std::map<std::string, std::string> target_access_keys{};     // by application: access keys that clients get with the move
   StringSet skipped_namespaces{};                             // namespaces of Nacos
-  bool read_all = false;                             // also sends the reads that add an instance to Apollo's lists
+  bool allow_instance_registration = false;                             // also sends the reads that add an instance to Apollo's lists
 
-  const std::string& client_url() const { return server_url.empty() ? options.url : server_url; }
+  const std::string& client_url() const { return server_url.empty() ? source_options.url : server_url; }
   // Whether the config is in the target or shared with it, and is not excluded.
   bool is_selected(const ConfigAddress& address) const;
   const TargetConfig& target_config(const ConfigAddress& address) const;  // empty if there is none
@@ -95,8 +95,8 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
 bool is_access_denied(const http::ClientResponse& response);
 // For each application with a question that needs a credential at the old server, asks one without a credential.
 void add_anonymous_probes(const VerificationScope& scope, ProbePlan& plan, const std::function<bool(const Probe&)>& requires_auth);
-// Reports the configs here that are not `listed`, if an import has brought them or their application has a listed one.
-void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& listed, ProbePlan& plan);
+// Reports the configs here that are not `source_addresses`, if an import has brought them or their application has a listed one.
+void report_extra_configs(const VerificationScope& scope, const std::set<ConfigAddress>& source_addresses, ProbePlan& plan);
 // For a product that has no gray releases.
 void report_gray_releases(const VerificationScope& scope, const ConfigAddress& address, ProbePlan& plan);
 // Whether a question for each of its labels and addresses covers all instances that it selects.

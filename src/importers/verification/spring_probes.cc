@@ -18,7 +18,7 @@ using importers::SourceConfig;
 // With the shared configs that the target leaves out: its application has read them, too.
 std::vector<const SourceConfig*> readable_configs(const importers::ImportedConfigs& source) {
   std::vector<const SourceConfig*> result;
-  for (const auto* configs : {&source.configs, &source.skipped}) {
+  for (const auto* configs : {&source.configs, &source.skipped_configs}) {
     for (const SourceConfig& entry : *configs)
       result.push_back(&entry);
   }
@@ -36,7 +36,7 @@ void collect_profiles(const FlatDocument& document, StringSet& profiles) {
     if (!names.empty()) profiles.insert(fmt::format("{}", fmt::join(names, ",")));
   }
   constexpr std::string_view kGroup = "spring.profiles.group.";
-  for (const FlatKey& entry : document.keys) {
+  for (const FlatKeyValue& entry : document.keys) {
     if (entry.key.starts_with(kGroup))
       profiles.insert(entry.key.substr(kGroup.size(), entry.key.find('[') - kGroup.size()));
   }
@@ -45,7 +45,7 @@ void collect_profiles(const FlatDocument& document, StringSet& profiles) {
 class SpringProbePlanner {
  public:
   SpringProbePlanner(const VerificationScope& scope, const importers::ImportedConfigs& source)
-      : options_(scope.options), configs_(readable_configs(source)) {
+      : options_(scope.source_options), configs_(readable_configs(source)) {
     for (const SourceConfig* const config : configs_) {
       add_config_profile(config->application, config->name);
       if (options_.url.empty()) add_directory_profiles(*config);
@@ -56,7 +56,7 @@ class SpringProbePlanner {
       if (!scope.is_selected(address) || (address.cluster != importers::kDefaultCluster && address.cluster != options_.label))
         continue;
       add_config_profile(address.application, address.name);
-      if (config.imported && address.application != shared_application()) imported_.insert(address.application);
+      if (config.is_imported && address.application != shared_application()) imported_.insert(address.application);
       target_configs_.push_back(
           {.source_name = {}, .application = address.application, .cluster = address.cluster, .name = address.name, .content = {}});
     }
@@ -157,9 +157,9 @@ class SpringProbePlanner {
 }  // namespace
 
 Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const importers::ImportedConfigs& source) {
-  TRY(const SourceClient logged_in, importers::connect_to_spring(scope.client_url(), scope.options));
+  TRY(const SourceClient logged_in, importers::connect_to_spring(scope.client_url(), scope.source_options));
   ProbePlan plan{.probes = SpringProbePlanner(scope, source).build(), .source_auth_headers = logged_in.headers()};
-  TRY(SourceClient anonymous, SourceClient::make(scope.client_url(), scope.options.ca_file));
+  TRY(SourceClient anonymous, SourceClient::create(scope.client_url(), scope.source_options.ca_file));
   std::map<std::string, bool> allows_anonymous;  // by application
   for (Probe& probe : plan.probes) {
     if (!allows_anonymous.contains(probe.application)) {
@@ -172,14 +172,14 @@ Result<ProbePlan> plan_spring_probes(const VerificationScope& scope, const impor
   add_anonymous_probes(scope, plan, [&](const Probe& probe) { return !allows_anonymous[probe.application]; });
   plan.source_client = std::move(anonymous);
   plan.limitations.try_emplace(Limitation::spring_requests_inferred);
-  if (!scope.options.url.empty()) plan.limitations.try_emplace(Limitation::spring_without_repository);
+  if (!scope.source_options.url.empty()) plan.limitations.try_emplace(Limitation::spring_without_repository);
   for (const auto& [address, config] : scope.target_configs) {
-    if (scope.is_selected(address) && !config.imported && scope.options.applications.empty() &&
+    if (scope.is_selected(address) && !config.is_imported && scope.source_options.applications.empty() &&
         !allows_anonymous.contains(address.application))
       plan.limitations[Limitation::target_only].insert(address.application);
   }
   for (const auto& [address, config] : scope.target_configs) {
-    if (allows_anonymous.contains(address.application) || address.application == scope.options.target.shared_application)
+    if (allows_anonymous.contains(address.application) || address.application == scope.source_options.target.shared_application)
       report_gray_releases(scope, address, plan);
   }
   return plan;

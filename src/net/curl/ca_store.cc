@@ -24,19 +24,19 @@ struct CachedCaStore {
   SteadyTime loaded_at{};
 };
 
-bool load_ca_certificates(X509_STORE* store, const std::string& ca_file, TrustPolicy trust) {
+bool load_ca_certificates(X509_STORE* store, const std::string& ca_file, TrustPolicy trust_policy) {
   if (!ca_file.empty() && X509_STORE_load_file(store, ca_file.c_str()) != 1) return false;
-  if (trust == TrustPolicy::file_or_system) {
+  if (trust_policy == TrustPolicy::file_or_system) {
     if (!ca_file.empty()) return true;
     if (::access(kInstalledCaFile, R_OK) == 0) X509_STORE_load_file(store, kInstalledCaFile);
   }
   return X509_STORE_set_default_paths(store) == 1;
 }
 
-X509_STORE* load_ca_store(const std::string& ca_file, TrustPolicy trust) {
+X509_STORE* load_ca_store(const std::string& ca_file, TrustPolicy trust_policy) {
   X509_STORE* const store = X509_STORE_new();
   if (store == nullptr) return nullptr;
-  if (!load_ca_certificates(store, ca_file, trust)) {
+  if (!load_ca_certificates(store, ca_file, trust_policy)) {
     X509_STORE_free(store);
     ERR_clear_error();
     return nullptr;
@@ -48,15 +48,15 @@ X509_STORE* load_ca_store(const std::string& ca_file, TrustPolicy trust) {
 
 }  // namespace
 
-bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust) {
+bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust_policy) {
   static std::mutex mutex;
   // Never destroyed, because OpenSSL can be shut down earlier.
   static auto* const stores = new std::map<std::pair<std::string, TrustPolicy>, CachedCaStore>();
   const std::lock_guard lock(mutex);
-  CachedCaStore& cached = (*stores)[std::pair(ca_file, trust)];
+  CachedCaStore& cached = (*stores)[std::pair(ca_file, trust_policy)];
   if (cached.store == nullptr || steady_now() - cached.loaded_at >= kCaStoreTtl) {
     X509_STORE_free(cached.store);
-    cached.store = load_ca_store(ca_file, trust);
+    cached.store = load_ca_store(ca_file, trust_policy);
     cached.loaded_at = steady_now();
   }
   // SSL_CTX_set1_verify_cert_store(), without the cast in this macro.

@@ -10,6 +10,6 @@ namespace cc::curl {
 
 // Makes an SSL_CTX of OpenSSL verify servers with these certificates. Returns false if the file cannot be read. A
 // changed file is used after at most 10 seconds. Thread-safe.
-bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust);
+bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust_policy);
 
 }  // namespace cc::curl

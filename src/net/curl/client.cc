@@ -82,7 +82,7 @@ TransferFailure to_transfer_failure(CURLcode code) {
     case CURLE_SSL_CACERT_BADFILE:
       return TransferFailure::unreadable_ca_file;
     case CURLE_PEER_FAILED_VERIFICATION:
-      return TransferFailure::untrusted;
+      return TransferFailure::untrusted_certificate;
     case CURLE_OPERATION_TIMEDOUT:
       return TransferFailure::timeout;
     default:
@@ -92,7 +92,7 @@ TransferFailure to_transfer_failure(CURLcode code) {
 
 // The state of one transfer, and the callbacks of libcurl.
 struct TransferState {
-  const Options& options;
+  const TransferOptions& options;
   Response response{};
   std::size_t header_bytes = 0;
   bool too_large = false;
@@ -122,12 +122,12 @@ struct TransferState {
     return steady_now() >= self.abort_at ? 1 : 0;
   }
   static CURLcode set_trusted_cas(CURL*, void* ssl_context, void* data) {
-    const Options& options = static_cast<TransferState*>(data)->options;
-    return install_ca_store(ssl_context, options.ca_file, options.trust) ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
+    const TransferOptions& options = static_cast<TransferState*>(data)->options;
+    return install_ca_store(ssl_context, options.ca_file, options.trust_policy) ? CURLE_OK : CURLE_SSL_CACERT_BADFILE;
   }
   static curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* address) {
-    const Options& options = static_cast<TransferState*>(data)->options;
-    if (options.can_connect && !options.can_connect(format_sockaddr(address->addr))) return CURL_SOCKET_BAD;
+    const TransferOptions& options = static_cast<TransferState*>(data)->options;
+    if (options.is_address_allowed && !options.is_address_allowed(format_sockaddr(address->addr))) return CURL_SOCKET_BAD;
     return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
   }
 };
@@ -160,7 +160,7 @@ struct RecipientTrace {
   }
 };
 
-void set_connection_options(CURL* c, const Options& options) {
+void set_connection_options(CURL* c, const TransferOptions& options) {
   const auto timeout = static_cast<long>(options.timeout.count());
   curl_easy_setopt(c, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(c, CURLOPT_QUICK_EXIT, 1L);  // does not wait for a DNS lookup that hangs
@@ -176,15 +176,15 @@ void set_connection_options(CURL* c, const Options& options) {
     curl_easy_setopt(c, CURLOPT_IPRESOLVE,
                      static_cast<long>(options.ip_version == IpVersion::v6 ? CURL_IPRESOLVE_V6 : CURL_IPRESOLVE_V4));
   }
-  if (options.fresh_connection) {
+  if (options.force_new_connection) {
     curl_easy_setopt(c, CURLOPT_FRESH_CONNECT, 1L);
     curl_easy_setopt(c, CURLOPT_FORBID_REUSE, 1L);
   }
 }
 
 // Adds what all protocols have in common to the options of the handle, and runs the transfer.
-TransferResult perform(CURL* c, const std::string& url, const Options& options) {
-  if (c == nullptr) return {.failure = TransferFailure::other, .cause = curl_easy_strerror(CURLE_FAILED_INIT)};
+TransferResult perform(CURL* c, const std::string& url, const TransferOptions& options) {
+  if (c == nullptr) return {.failure = TransferFailure::other, .error_message = curl_easy_strerror(CURLE_FAILED_INIT)};
   TransferState state{.options = options};
   std::array<char, CURL_ERROR_SIZE> cause{};
   curl_easy_setopt(c, CURLOPT_URL, url.c_str());
@@ -215,7 +215,7 @@ TransferResult perform(CURL* c, const std::string& url, const Options& options) 
   if (code == CURLE_OK) return {.response = std::move(state.response)};
   return {.response = std::move(state.response),
           .failure = state.too_large ? TransferFailure::too_large : to_transfer_failure(code),
-          .cause = cause.front() != '\0' ? cause.data() : curl_easy_strerror(code)};
+          .error_message = cause.front() != '\0' ? cause.data() : curl_easy_strerror(code)};
 }
 
 CURL* new_handle() {
@@ -247,7 +247,7 @@ std::chrono::seconds Response::retry_after() const {
 
 Client::Client() : handle_(new_handle(), &curl_easy_cleanup) {}
 
-Result<Response> Client::send(const Request& request, const Options& options) {
+Result<Response> Client::send(const Request& request, const TransferOptions& options) {
   TRY(const Url url, parse_url(request.url));
   TransferResult result = transfer(request, options);
   switch (result.failure) {
@@ -255,20 +255,20 @@ Result<Response> Client::send(const Request& request, const Options& options) {
       return std::move(result.response);
     case TransferFailure::unreadable_ca_file:
       return fail(errors::RemoteCaFileUnreadable{.file = options.ca_file});
-    case TransferFailure::untrusted:
-      return fail(errors::RemoteNotTrusted{.server = url.origin, .cause = result.cause});
+    case TransferFailure::untrusted_certificate:
+      return fail(errors::RemoteNotTrusted{.server = url.origin, .cause = result.error_message});
     case TransferFailure::timeout:
       return fail(errors::RemoteTimeout{.server = url.origin, .milliseconds = options.timeout.count()});
     case TransferFailure::too_large:
       return fail(errors::RemoteResponseTooLarge{.server = url.origin, .bytes = options.max_body_bytes});
     default:
-      return fail(errors::RemoteUnreachable{.server = url.origin, .cause = result.cause});
+      return fail(errors::RemoteUnreachable{.server = url.origin, .cause = result.error_message});
   }
 }
 
-TransferResult Client::transfer(const Request& request, const Options& options) {
+TransferResult Client::transfer(const Request& request, const TransferOptions& options) {
   const Result<Url> url = parse_url(request.url);
-  if (!url) return {.failure = TransferFailure::invalid_url, .cause = curl_easy_strerror(CURLE_URL_MALFORMAT)};
+  if (!url) return {.failure = TransferFailure::invalid_url, .error_message = curl_easy_strerror(CURLE_URL_MALFORMAT)};
   SlistPtr headers(nullptr, &curl_slist_free_all);
   // A name without a value removes a default header of libcurl.
   slist_append(headers, "Expect:");
@@ -295,7 +295,7 @@ TransferResult Client::transfer(const Request& request, const Options& options) 
   return perform(c, request.url, options);
 }
 
-TransferResult Client::send_mail(const MailServer& server, const Mail& mail, const Options& options) {
+TransferResult Client::send_mail(const MailServer& server, const Mail& mail, const TransferOptions& options) {
   using StartTls = MailServer::StartTls;
   const long tls = server.start_tls == StartTls::required  ? CURLUSESSL_ALL
                    : server.start_tls == StartTls::opportunistic ? CURLUSESSL_TRY
@@ -303,7 +303,7 @@ TransferResult Client::send_mail(const MailServer& server, const Mail& mail, con
   SlistPtr to(nullptr, &curl_slist_free_all);
   for (const std::string& recipient : mail.to)
     slist_append(to, recipient);
-  std::string_view rest = mail.text;
+  std::string_view rest = mail.raw_message;
 
   CURL* const c = handle_.get();
   curl_easy_setopt(c, CURLOPT_PROTOCOLS_STR, "smtp,smtps");

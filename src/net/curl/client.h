@@ -53,7 +53,7 @@ struct MailServer {
 struct Mail {
   std::string from{};  // addresses without names
   std::vector<std::string> to{};
-  std::string text{};  // including the header fields (RFC 5322)
+  std::string raw_message{};  // including the header fields (RFC 5322)
 };
 
 enum class TrustPolicy {
@@ -62,9 +62,9 @@ enum class TrustPolicy {
 };
 enum class IpVersion { any, v4, v6 };
 
-struct Options {
+struct TransferOptions {
   std::string ca_file{};  // PEM
-  TrustPolicy trust = TrustPolicy::file_or_system;
+  TrustPolicy trust_policy = TrustPolicy::file_or_system;
   // Empty: none. Not set: that of https_proxy, http_proxy and no_proxy, but none for a loopback address.
   std::optional<std::string> proxy{};
   std::chrono::milliseconds timeout{35'000};
@@ -74,12 +74,12 @@ struct Options {
   std::stop_token stop{};
   std::chrono::milliseconds stop_grace_period{0};  // how long a running request may still take
   // Is asked for each IP address just before the connection is opened, so that DNS cannot change in between.
-  std::function<bool(const std::string& address)> can_connect{};
+  std::function<bool(const std::string& address)> is_address_allowed{};
   IpVersion ip_version = IpVersion::any;
-  bool fresh_connection = false;  // neither uses an open connection nor leaves one
+  bool force_new_connection = false;  // neither uses an open connection nor leaves one
 };
 
-enum class TransferFailure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted, timeout, too_large, other };
+enum class TransferFailure { none, invalid_url, unknown_host, unreadable_ca_file, untrusted_certificate, timeout, too_large, other };
 
 struct RejectedRecipient {
   std::string address{};
@@ -87,9 +87,9 @@ struct RejectedRecipient {
 };
 
 struct TransferResult {
-  Response response{};  // what has arrived, also after a failure; at most Options::max_body_bytes of the body
+  Response response{};  // what has arrived, also after a failure; at most TransferOptions::max_body_bytes of the body
   TransferFailure failure = TransferFailure::none;
-  std::string cause{};                      // in the words of libcurl
+  std::string error_message{};                      // in the words of libcurl
   std::vector<RejectedRecipient> rejected_recipients{};  // of a mail, which fails only if all are refused
 };
 
@@ -99,10 +99,10 @@ class Client {
   Client();
 
   // Returns a response with any status. Errors name only the origin of the URL.
-  Result<Response> send(const Request& request, const Options& options);
+  Result<Response> send(const Request& request, const TransferOptions& options);
   // For callers that retry, continue, or have their own errors.
-  TransferResult transfer(const Request& request, const Options& options);
-  TransferResult send_mail(const MailServer& server, const Mail& mail, const Options& options);
+  TransferResult transfer(const Request& request, const TransferOptions& options);
+  TransferResult send_mail(const MailServer& server, const Mail& mail, const TransferOptions& options);
 
  private:
   std::unique_ptr<void, void (*)(void*)> handle_;

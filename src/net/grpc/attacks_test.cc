@@ -23,16 +23,16 @@ const std::string kPing = encode_frame(FrameType::ping, 0, 0, "12345678");
 struct GrpcAttacks : ServerTest {
   GrpcAttacks() { options.limits.receive_timeout = seconds(30); }
   ~GrpcAttacks() override {
-    if (other) EXPECT_EQ(other->unary_call(kUnaryPath, "a").messages(), "answer to a ");
+    if (other) EXPECT_EQ(other->unary_call(kUnaryPath, "a").format_messages(), "answer to a ");
     other.reset();
   }
   void begin() {
     start();
     other.emplace(port());
-    EXPECT_EQ(other->unary_call(kUnaryPath, "a").messages(), "answer to a ");
+    EXPECT_EQ(other->unary_call(kUnaryPath, "a").format_messages(), "answer to a ");
   }
-  std::string headers(std::uint32_t stream, std::uint8_t flags = kEndHeaders) {
-    return encode_frame(FrameType::headers, flags, stream, call_header_block());
+  std::string headers(std::uint32_t stream, std::uint8_t flags = kFlagEndHeaders) {
+    return encode_frame(FrameType::headers, flags, stream, make_unary_header_block());
   }
   // The GOAWAY text after these bytes.
   std::string last_words(const std::string& bytes) {
@@ -53,7 +53,7 @@ struct GrpcAttacks : ServerTest {
 TEST_F(GrpcAttacks, InvalidInput) {
   begin();
   EXPECT_EQ(last_words("nonsense, and more of it"), "6 a frame is too large");
-  EXPECT_THAT(last_words(encode_frame(FrameType::headers, kEndHeaders, 1, "\xff\xff\xff\xff\xff\xff")), StartsWith("9 "));
+  EXPECT_THAT(last_words(encode_frame(FrameType::headers, kFlagEndHeaders, 1, "\xff\xff\xff\xff\xff\xff")), StartsWith("9 "));
   EXPECT_THAT(last_words(encode_frame(FrameType::data, 0, 7, "x")), StartsWith("1 "));
   http::RawClient client(port());
   client.send("\x16\x03\x01 TLS where there is none");
@@ -91,7 +91,7 @@ TEST_F(GrpcAttacks, TooManyConcurrentCalls) {
   std::vector<std::int32_t> calls;
   for (int i = 0; i < 5; ++i)
     calls.push_back(client.start_call(kUnaryPath, frame_message("wait")));
-  wait_until([&] { return waiting == 5; });
+  wait_until([&] { return waiting_call_count == 5; });
   http::RawClient careless(port());
   std::string bytes = kClientPreface;
   for (std::uint32_t id = 1; id <= 13; id += 2)
@@ -99,7 +99,7 @@ TEST_F(GrpcAttacks, TooManyConcurrentCalls) {
   careless.send(bytes);
   const std::string refused = encode_frame(FrameType::rst_stream, 0, 11, "\0\0\0\7"s);
   EXPECT_THAT(careless.read_until(refused), testing::HasSubstr(refused));
-  wake();
+  wake_waiting_calls();
   for (const auto call : calls)
     EXPECT_EQ(client.wait_for_result(call).status(), "0");
 }
@@ -108,11 +108,11 @@ TEST_F(GrpcAttacks, RapidlyCancelledCalls) {
   begin();
   std::string bytes;
   for (std::uint32_t id = 1; id < 3'000; id += 2)
-    bytes += headers(id) + encode_frame(FrameType::data, kEndStream, id, frame_message("wait")) +
+    bytes += headers(id) + encode_frame(FrameType::data, kFlagEndStream, id, frame_message("wait")) +
              encode_frame(FrameType::rst_stream, 0, id, "\0\0\0\10"s);
   // nghttp2 limits resets. Calls that are refused while cancelled ones still run can use up the credit before that.
   EXPECT_THAT(last_words(bytes), testing::AnyOf(StartsWith("2 "), StartsWith("11 ")));
-  wait_until([&] { return waiting == 0; });
+  wait_until([&] { return waiting_call_count == 0; });
 }
 
 TEST_F(GrpcAttacks, UselessFrames) {
@@ -143,7 +143,7 @@ TEST_F(GrpcAttacks, EndlessHeaders) {
   EXPECT_THAT(last_words(start + times(17, encode_frame(FrameType::continuation, 0, 1))), StartsWith("11 "));
   EXPECT_EQ(last_words(start + times(2, encode_frame(FrameType::continuation, 0, 1, std::string(16'384, kIndexedField)))),
             "11 a header is too large");
-  EXPECT_EQ(last_words(encode_frame(FrameType::headers, kEndHeaders, 1, std::string(1'000, kIndexedField))),
+  EXPECT_EQ(last_words(encode_frame(FrameType::headers, kFlagEndHeaders, 1, std::string(1'000, kIndexedField))),
             "11 a header is too large");
   EXPECT_THAT(last_words(start + kPing), StartsWith("1 "));
 }
@@ -153,7 +153,7 @@ TEST_F(GrpcAttacks, ClientThatDoesNotReceive) {
   begin();
   TestClient no_window(port(), 0), never_reads(port(), 1u << 30);
   const auto call = no_window.start_call(kUnaryPath, frame_message("10000"));
-  ASSERT_TRUE(no_window.receive_until(call, [](const auto& state) { return state.field(":status") == "200"; }));
+  ASSERT_TRUE(no_window.receive_until(call, [](const auto& state) { return state.header(":status") == "200"; }));
   never_reads.start_call(kUnaryPath, frame_message("50000000"));
   wait_until([&] { return usage.response_memory.used_bytes > 40'000'000; });
   EXPECT_EQ(connection_count(), 3u);  // the response has started
@@ -167,9 +167,9 @@ TEST_F(GrpcAttacks, StreamThatIsNotRead) {
   begin();
   TestClient client(port(), 0);
   client.start_call(kStreamPath, frame_message("times 10000"), false);
-  wait_until([&] { return sent > 0; });
+  wait_until([&] { return sent_message_count > 0; });
   EXPECT_EQ(other->unary_call(kUnaryPath, "a").status(), "0");
-  EXPECT_EQ(sent, 10);
+  EXPECT_EQ(sent_message_count, 10);
 }
 
 TEST_F(GrpcAttacks, MemoryLimit) {
@@ -188,8 +188,8 @@ TEST_F(GrpcAttacks, ClosesSilentConnectionsAfterAPing) {
   options.limits.idle_timeout = seconds(300);
   begin();
   http::RawClient client(port());
-  client.send(kClientPreface + encode_frame(FrameType::settings, kAck, 0));
-  client.read_until(encode_frame(FrameType::settings, kAck, 0));
+  client.send(kClientPreface + encode_frame(FrameType::settings, kFlagAck, 0));
+  client.read_until(encode_frame(FrameType::settings, kFlagAck, 0));
   clock.advance(seconds(150));
   EXPECT_NE(client.read_until(encode_frame(FrameType::ping, 0, 0, "alive???")), "");
   clock.advance(seconds(150));

@@ -24,22 +24,22 @@ class ConnectionManager;
 
 class Connection final : public Peer, private Http2Session::Handler {
  public:
-  Connection(ConnectionManager& manager, http::Socket socket, std::string address);
+  Connection(ConnectionManager& manager, http::Socket socket, std::string remote_address);
   ~Connection() override;
 
   void start();
-  const std::string& address() const override { return address_; }
+  const std::string& remote_address() const override { return remote_address_; }
   bool send(std::string message) override;
   void close() override { drain(); }
   void log_proxy_warning(std::string_view evidence) override;
 
   void drain();                               // sends GOAWAY; closes when the running calls have ended
   void abort();                               // ends now
-  void check_timeouts(SteadyTime now, std::int32_t credit);  // called by the sweep; closes the connection when a time limit is over
+  void check_timeouts(SteadyTime now, std::int32_t frame_credit);  // called by the sweep; closes the connection when a time limit is over
   std::list<Connection>::iterator list_position;      // its position in the list that owns it
-  bool has_stream() const { return bidi_stream_id_ != 0; }
+  bool has_bidi_stream() const { return bidi_stream_id_ != 0; }
   bool has_active_calls() const { return !active_calls_.empty(); }
-  SteadyTime last_activity() const { return last_activity_; }
+  SteadyTime last_activity_at() const { return last_activity_at_; }
 
  private:
   enum class Phase : std::uint8_t { proxy_header, handshake, open, lingering, closed };
@@ -47,10 +47,10 @@ class Connection final : public Peer, private Http2Session::Handler {
   struct ActiveCall {  // a unary call being handled by the service
     std::int32_t stream_id = 0;
     http::MemoryReservation request_memory;
-    asio::cancellation_signal signal;
+    asio::cancellation_signal cancel_signal;
   };
   // A stream with the memory of received data and of unsent data.
-  struct Call final : Stream {
+  struct CallStream final : Stream {
     using Stream::Stream;
     const std::string* path = nullptr;  // null: unknown method
     bool is_streaming = false, admitted = false;
@@ -59,21 +59,21 @@ class Connection final : public Peer, private Http2Session::Handler {
     SteadyTime message_started_at = SteadyTime::max();  // start of its message
   };
   // Completion handlers for the socket and for calls. Small, since each idle client has one.
-  struct ReadyHandler {
-    void operator()(const boost::system::error_code& error) const { connection->on_ready(is_write, !error); }
+  struct SocketReadyHandler {
+    void operator()(const boost::system::error_code& error) const { connection->on_socket_ready(is_write, !error); }
     Connection* connection;
     bool is_write;
   };
   struct CompletionHandler {
     using cancellation_slot_type = asio::cancellation_slot;
-    cancellation_slot_type get_cancellation_slot() const noexcept { return active_call->signal.slot(); }
+    cancellation_slot_type get_cancellation_slot() const noexcept { return active_call->cancel_signal.slot(); }
     void operator()(const std::exception_ptr& exception, Result<std::string> response) const;
     Connection* connection;
     std::list<ActiveCall>::iterator active_call;
   };
 
   void wait_for_socket(http::Transport::Status status);
-  void on_ready(bool is_write, bool ok);
+  void on_socket_ready(bool is_write, bool ok);
   void destroy_if_done();  // may destroy `this`
   void process_io();
   bool receive_proxy_header();
@@ -84,7 +84,7 @@ class Connection final : public Peer, private Http2Session::Handler {
   void flush();
   bool write_unsent();
   void start_lingering();
-  void track_progress(std::size_t bytes_written);
+  void record_write_progress(std::size_t bytes_written);
   void cancel_calls();
   void check_frame_timeouts(SteadyTime now);
   void check_call_timeouts(SteadyTime now);
@@ -92,35 +92,35 @@ class Connection final : public Peer, private Http2Session::Handler {
   std::unique_ptr<Stream> make_stream(std::int32_t id) override;
   void on_request(Stream& stream, const RequestHead& head) override;
   void on_data(Stream& stream, std::string_view data) override;
-  void on_end(Stream& stream) override;
+  void on_end_stream(Stream& stream) override;
   void on_reset(Stream& stream) override;
 
-  void on_message_complete(Call& call);
-  bool reserve_memory(Call& call);
-  void dispatch(Call& call);
-  void respond(Call& call, std::string message);
-  void reject(Stream& stream, Status status, std::string_view message);
+  void on_message_complete(CallStream& call);
+  bool reserve_memory(CallStream& call);
+  void dispatch(CallStream& call);
+  void respond(CallStream& call, std::string message);
+  void reject(Stream& stream, StatusCode status, std::string_view message);
 
   ConnectionManager& manager_;
   http::Transport transport_;
   Http2Session http2_;
-  std::string address_;
-  std::string pending_;  // received part of a frame
-  std::string unsent_;   // data that the socket has not accepted yet
+  std::string remote_address_;
+  std::string pending_input_;  // received part of a frame
+  std::string unsent_output_;   // data that the socket has not accepted yet
   http::MemoryReservation pending_reservation_, unsent_reservation_;
   std::unique_ptr<Service> service_;
-  std::unique_ptr<http::ProxyHeaderReader> proxy_header_;
+  std::unique_ptr<http::ProxyHeaderReader> proxy_header_reader_;
   std::list<ActiveCall> active_calls_;
   const SteadyTime connected_at_;
-  SteadyTime last_activity_;                      // when the client last sent something
+  SteadyTime last_activity_at_;                      // when the client last sent something
   SteadyTime write_blocked_since_ = SteadyTime::max();  // since when the client has not received pending data
   std::uint32_t bytes_since_blocked_ = 0;         // bytes since then
   std::int32_t bidi_stream_id_ = 0;         // the bidirectional one
   Phase phase_ = Phase::open;
-  bool trusted_;                         // address_ belongs to a trusted proxy
+  bool from_trusted_proxy_;                         // remote_address_ belongs to a trusted proxy
   bool read_pending_ = false, write_pending_ = false;  // a wait for the socket is pending
-  bool busy_ = false;  // code of this connection is running; it calls flush() and destroy_if_done() at its end
-  bool draining_ = false, pinged_ = false;
+  bool processing_ = false;  // code of this connection is running; it calls flush() and destroy_if_done() at its end
+  bool draining_ = false, ping_sent_ = false;
 };
 
 }  // namespace cc::grpc_handler

@@ -33,7 +33,7 @@ std::string client_network(const std::string& address) {
   return {bytes.begin(), bytes.begin() + 8};
 }
 
-std::chrono::milliseconds sweep_interval(const Limits& limits) {
+std::chrono::milliseconds sweep_interval(const ServerLimits& limits) {
   const auto min_timeout = std::min({limits.receive_timeout, limits.write_timeout, limits.idle_timeout});
   return std::clamp<std::chrono::milliseconds>(min_timeout / 4, std::chrono::milliseconds(10),
                                                std::chrono::milliseconds(500));
@@ -55,37 +55,37 @@ ConnectionManager::ConnectionManager(asio::io_context& context, Server::Options 
       usage_(usage),
       clock_(clock),
       sweep_interval_(sweep_interval(options_.limits)),
-      drained_(context, SteadyTime::max()),
+      drain_timer_(context, SteadyTime::max()),
       http2_options_{.max_streams = options_.limits.max_streams, .http1_response = make_http1_response()} {}
 
 ConnectionManager::~ConnectionManager() = default;
 
 // 1/8 of the connection limit is reserved for the other servers of the process.
-void ConnectionManager::add(http::Socket socket, std::string address) {
+void ConnectionManager::add(http::Socket socket, std::string remote_address) {
   if (stopping_) return;
   const std::uint64_t max = usage_.max_connections - usage_.max_connections / 8;
-  if (usage_.connections.fetch_add(1, std::memory_order_relaxed) >= max && !evict(address)) {
-    usage_.connections.fetch_sub(1, std::memory_order_relaxed);
+  if (usage_.connection_count.fetch_add(1, std::memory_order_relaxed) >= max && !try_evict_connection(remote_address)) {
+    usage_.connection_count.fetch_sub(1, std::memory_order_relaxed);
     return;
   }
-  const auto connection = connections_.emplace(connections_.end(), *this, std::move(socket), std::move(address));
+  const auto connection = connections_.emplace(connections_.end(), *this, std::move(socket), std::move(remote_address));
   connection->list_position = connection;
   connection->start();
 }
 
 // Closes connections from the address with most of them. Clients with an open stream reconnect immediately, and would
 // displace others: theirs are closed only when the address has many times more connections than that of the new client.
-bool ConnectionManager::evict(const std::string& new_client_address) {
+bool ConnectionManager::try_evict_connection(const std::string& new_client_address) {
   if (clock_.now() < next_eviction_at_) return false;
   std::unordered_map<std::string, std::vector<Connection*>> by_network;
   for (Connection& connection : connections_)
-    by_network[client_network(connection.address())].push_back(&connection);
+    by_network[client_network(connection.remote_address())].push_back(&connection);
   const std::size_t new_client_count = by_network[client_network(new_client_address)].size();
   auto& candidates = std::ranges::max_element(by_network, {}, [](const auto& entry) { return entry.second.size(); })->second;
   const bool too_many = candidates.size() > kImbalanceFactor * (new_client_count + 1);
   const std::size_t count = std::clamp<std::size_t>(candidates.size() / kEvictionDivisor, 1, kMaxEvictionBatch);
-  std::erase_if(candidates, [&](const Connection* connection) { return connection->has_active_calls() || (connection->has_stream() && !too_many); });
-  std::ranges::sort(candidates, {}, [](const Connection* connection) { return std::pair(connection->has_stream(), connection->last_activity()); });
+  std::erase_if(candidates, [&](const Connection* connection) { return connection->has_active_calls() || (connection->has_bidi_stream() && !too_many); });
+  std::ranges::sort(candidates, {}, [](const Connection* connection) { return std::pair(connection->has_bidi_stream(), connection->last_activity_at()); });
   candidates.resize(std::min(candidates.size(), count));
   for (Connection* connection : candidates)
     connection->abort();
@@ -94,9 +94,9 @@ bool ConnectionManager::evict(const std::string& new_client_address) {
 }
 
 void ConnectionManager::remove(Connection& connection) {
-  usage_.connections.fetch_sub(1, std::memory_order_relaxed);
+  usage_.connection_count.fetch_sub(1, std::memory_order_relaxed);
   connections_.erase(connection.list_position);
-  if (connections_.empty()) drained_.cancel();
+  if (connections_.empty()) drain_timer_.cancel();
 }
 
 void ConnectionManager::log_untrusted_proxy(std::string_view address) {
@@ -111,7 +111,7 @@ void ConnectionManager::log_l7_proxy(std::string_view address, std::string_view 
             {{"address", address}, {"evidence", evidence}});
 }
 
-Task<> ConnectionManager::run_sweeps() {
+Task<> ConnectionManager::run_timeout_sweeps() {
   asio::steady_timer timer(context_);
   for (SteadyTime last = clock_.now();;) {
     timer.expires_after(sweep_interval_);
@@ -129,9 +129,9 @@ Task<> ConnectionManager::run_sweeps() {
 
 Task<> ConnectionManager::wait_until_empty(SteadyTime deadline) {
   for (SteadyTime now = clock_.now(); !connections_.empty() && now < deadline; now = clock_.now()) {
-    drained_.expires_after(deadline - now);
+    drain_timer_.expires_after(deadline - now);
     boost::system::error_code ignored;
-    co_await drained_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    co_await drain_timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
   }
 }
 

@@ -18,7 +18,7 @@ namespace cc::grpc {
 
 class ConnectionManager {
  public:
-  static constexpr std::size_t kReadSize = 64u << 10;
+  static constexpr std::size_t kReadBufferBytes = 64u << 10;
 
   ConnectionManager(asio::io_context& context, Server::Options options, http::ResourceUsage& usage, const Clock& clock);
   ~ConnectionManager();
@@ -27,16 +27,16 @@ class ConnectionManager {
 
   // Serves an accepted connection. At the limit, connections without a stream, or from an address with very many of
   // them, are closed instead. When there are none, the new connection is closed.
-  void add(http::Socket socket, std::string address);
-  Task<> run_sweeps();  // runs until it is cancelled
+  void add(http::Socket socket, std::string remote_address);
+  Task<> run_timeout_sweeps();  // runs until it is cancelled
   Task<> stop(SteadyTime deadline);
-  std::size_t size() const { return connections_.size(); }
+  std::size_t connection_count() const { return connections_.size(); }
 
   // For connections.
   const Server::Options& options() const { return options_; }
-  const Limits& limits() const { return options_.limits; }
-  http::ResourceUsage& usage() { return usage_; }
-  asio::io_context& context() { return context_; }
+  const ServerLimits& limits() const { return options_.limits; }
+  http::ResourceUsage& resource_usage() { return usage_; }
+  asio::io_context& io_context() { return context_; }
   SteadyTime now() const { return clock_.now(); }
   bool is_trusted_proxy(std::string_view address) const { return options_.is_trusted_proxy && options_.is_trusted_proxy(address); }
   void log_untrusted_proxy(std::string_view address);  // logs, at a limited rate, that a proxy is not trusted
@@ -44,11 +44,11 @@ class ConnectionManager {
   void remove(Connection& connection);
   const Http2Session::Options& http2_options() const { return http2_options_; }
   // Scratch buffers: do not use them across a wait.
-  std::array<char, kReadSize>& read_buffer() { return *read_buffer_; }
+  std::array<char, kReadBufferBytes>& read_buffer() { return *read_buffer_; }
   std::string& write_buffer() { return write_buffer_; }
 
  private:
-  bool evict(const std::string& new_client_address);
+  bool try_evict_connection(const std::string& new_client_address);
   Task<> wait_until_empty(SteadyTime deadline);
 
   asio::io_context& context_;
@@ -57,11 +57,11 @@ class ConnectionManager {
   const Clock& clock_;
   const std::chrono::milliseconds sweep_interval_;
   std::list<Connection> connections_;
-  asio::steady_timer drained_;  // cancelled when a connection ends while stop() waits
+  asio::steady_timer drain_timer_;  // cancelled when a connection ends while stop() waits
   const Http2Session::Options http2_options_;
-  std::unique_ptr<std::array<char, kReadSize>> read_buffer_ = std::make_unique<std::array<char, kReadSize>>();
+  std::unique_ptr<std::array<char, kReadBufferBytes>> read_buffer_ = std::make_unique<std::array<char, kReadBufferBytes>>();
   std::string write_buffer_;
-  SteadyTime next_eviction_at_{};  // evict() fails until then
+  SteadyTime next_eviction_at_{};  // try_evict_connection() fails until then
   http::LogRateLimiter untrusted_proxy_log_limiter_, l7_proxy_log_limiter_;
   bool stopping_ = false;
 };

@@ -130,7 +130,7 @@ struct Http2Session::Callbacks {
   }
 
   static int on_stream_close(nghttp2_session*, std::int32_t id, std::uint32_t, void* user) noexcept {
-    if (Stream* stream = from_user_data(user).find(id)) stream->closed_ = true;
+    if (Stream* stream = from_user_data(user).find_stream(id)) stream->closed_ = true;
     return 0;
   }
 
@@ -138,8 +138,8 @@ struct Http2Session::Callbacks {
   static ssize_t read_data(nghttp2_session*, std::int32_t id, std::uint8_t*, std::size_t max_bytes, std::uint32_t* flags,
                            nghttp2_data_source*, void* user) noexcept {
     Http2Session& self = from_user_data(user);
-    if (self.out_->size() >= self.max_out_) return NGHTTP2_ERR_PAUSE;
-    const Stream* stream = self.find(id);
+    if (self.output_->size() >= self.max_output_bytes_) return NGHTTP2_ERR_PAUSE;
+    const Stream* stream = self.find_stream(id);
     if (stream == nullptr) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
     *flags |= NGHTTP2_DATA_FLAG_NO_COPY;
     if (stream->unsent_bytes() <= max_bytes) *flags |= NGHTTP2_DATA_FLAG_EOF;
@@ -149,14 +149,14 @@ struct Http2Session::Callbacks {
   static int send_data(nghttp2_session* session, nghttp2_frame* frame, const std::uint8_t* header, std::size_t size,
                        nghttp2_data_source*, void* user) noexcept {
     Http2Session& self = from_user_data(user);
-    Stream* stream = self.find(frame->hd.stream_id);
+    Stream* stream = self.find_stream(frame->hd.stream_id);
     if (stream == nullptr) return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
-    self.out_->append(as_string_view(header, kFrameHeaderSize)).append(stream->out_, stream->out_offset_, size);
-    stream->out_offset_ += size;
-    self.add_credit(kDataCredit);
+    self.output_->append(as_string_view(header, kFrameHeaderSize)).append(stream->send_buffer_, stream->send_offset_, size);
+    stream->send_offset_ += size;
+    self.add_frame_credit(kDataCredit);
     if (stream->unsent_bytes() > 0) return 0;
-    std::string().swap(stream->out_);
-    stream->out_offset_ = 0;
+    std::string().swap(stream->send_buffer_);
+    stream->send_offset_ = 0;
     return stream->finishing_ ? submit_headers(session, stream->id_, NGHTTP2_FLAG_END_STREAM, stream->trailers_) : 0;
   }
 };
@@ -208,14 +208,14 @@ std::size_t Http2Session::receive(std::string_view bytes) {
   while (session_ && !terminated_ && bytes.size() - used >= kFrameHeaderSize) {
     const std::uint8_t* header = as_uint8(bytes.substr(used));
     const std::size_t length = std::size_t{header[0]} << 16u | std::size_t{header[1]} << 8u | header[2];
-    if (length > kMaxFrameSize) fail(NGHTTP2_FRAME_SIZE_ERROR, "a frame is too large");
+    if (length > kMaxFrameSize) terminate(NGHTTP2_FRAME_SIZE_ERROR, "a frame is too large");
     if (terminated_ || bytes.size() - used < kFrameHeaderSize + length) break;
     receive_frame(bytes.substr(used, kFrameHeaderSize + length));
     used += kFrameHeaderSize + length;
     for (const auto& stream : streams_) {
       if (stream->closed_ && !stream->finishing_) handler_.on_reset(*stream);
     }
-    remove_closed();
+    remove_closed_streams();
   }
   return terminated_ ? bytes.size() : used;
 }
@@ -225,12 +225,12 @@ std::size_t Http2Session::receive_preface(std::string_view bytes) {
     open_session();
     submit_settings(session_.get(), options_.max_streams);
     throw_if_error(nghttp2_session_set_local_window_size(session_.get(), NGHTTP2_FLAG_NONE, 0, kWindow));
-    serialize(control_frames_, 0);
+    serialize_frames(control_frames_, 0);
     return kPreface.size();
   }
   if (kPreface.starts_with(bytes)) return 0;
   if (bytes.front() < 'A' || bytes.front() > 'Z') {
-    fail(NGHTTP2_PROTOCOL_ERROR, "this is not HTTP/2");
+    terminate(NGHTTP2_PROTOCOL_ERROR, "this is not HTTP/2");
   } else {
     control_frames_ = options_.http1_response;
     terminated_ = true;
@@ -241,22 +241,22 @@ std::size_t Http2Session::receive_preface(std::string_view bytes) {
 void Http2Session::receive_frame(std::string_view frame) {
   if (const ssize_t result = nghttp2_session_mem_recv(session_.get(), as_uint8(frame), frame.size()); result < 0) {
     session_.reset();  // It must not be used after an error, so a new one writes the GOAWAY.
-    return fail(NGHTTP2_ENHANCE_YOUR_CALM, nghttp2_strerror(static_cast<int>(result)));
+    return terminate(NGHTTP2_ENHANCE_YOUR_CALM, nghttp2_strerror(static_cast<int>(result)));
   }
   // nghttp2 ends a stream or the connection only when it sends the error.
-  serialize(control_frames_, 0);
+  serialize_frames(control_frames_, 0);
 
   const std::uint8_t type = as_uint8(frame)[3], flags = as_uint8(frame)[4];
   const bool has_headers = type == NGHTTP2_HEADERS || type == NGHTTP2_CONTINUATION;
   if (has_headers) header_block_size_ += frame.size();
   if (header_block_size_ > kMaxHeaderBlockSize || header_list_size_ > kMaxHeaderListSize)
-    fail(NGHTTP2_ENHANCE_YOUR_CALM, "a header is too large");
+    terminate(NGHTTP2_ENHANCE_YOUR_CALM, "a header is too large");
   if (terminated_ || (has_headers && (flags & NGHTTP2_FLAG_END_HEADERS) == 0)) return;
   header_block_size_ = header_list_size_ = 0;
 
   if (dispatch(std::exchange(events_, {}))) return;
-  credit_ -= has_headers ? kHeadersCost : type == NGHTTP2_SETTINGS ? kSettingsCost : kFrameCost;
-  if (credit_ < 0) fail(NGHTTP2_ENHANCE_YOUR_CALM, "too many useless frames");
+  frame_credit_ -= has_headers ? kHeadersCost : type == NGHTTP2_SETTINGS ? kSettingsCost : kFrameCost;
+  if (frame_credit_ < 0) terminate(NGHTTP2_ENHANCE_YOUR_CALM, "too many useless frames");
 }
 
 // Returns whether the frame has advanced a request.
@@ -264,43 +264,43 @@ bool Http2Session::dispatch(const FrameEvents& events) {
   const RequestHead head = std::exchange(head_, {});
   if (events.is_request) {
     if (auto stream = handler_.make_stream(events.stream_id)) {
-      last_stream_ = events.stream_id;
+      last_stream_id_ = events.stream_id;
       handler_.on_request(*streams_.emplace_back(std::move(stream)), head);
     } else {
       throw_if_error(nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, events.stream_id, NGHTTP2_REFUSED_STREAM));
     }
   }
-  Stream* stream = find(events.stream_id);
+  Stream* stream = find_stream(events.stream_id);
   if (stream == nullptr) return false;
   if (!events.data.empty()) handler_.on_data(*stream, events.data);
   if (events.end_stream) {
-    add_credit(kRequestCredit);
-    handler_.on_end(*stream);
+    add_frame_credit(kRequestCredit);
+    handler_.on_end_stream(*stream);
   }
   return events.is_request || events.end_stream || !events.data.empty();
 }
 
-void Http2Session::add_credit(std::int32_t amount) {
-  credit_ = std::min(credit_ + amount, kMaxCredit);
+void Http2Session::add_frame_credit(std::int32_t amount) {
+  frame_credit_ = std::min(frame_credit_ + amount, kMaxFrameCredit);
 }
 
-void Http2Session::fail(std::uint32_t code, std::string_view reason) {
+void Http2Session::terminate(std::uint32_t error_code, std::string_view reason) {
   if (terminated_) return;
   if (!session_) open_session();
   throw_if_error(
-      nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_, code, as_uint8(reason), reason.size()));
-  serialize(control_frames_, 0);
+      nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_id_, error_code, as_uint8(reason), reason.size()));
+  serialize_frames(control_frames_, 0);
   terminated_ = true;
 }
 
-void Http2Session::go_away() {
+void Http2Session::send_goaway() {
   if (terminated_ || std::exchange(going_away_, true)) return;
-  if (!session_) return fail(NGHTTP2_NO_ERROR, "");
-  throw_if_error(nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_, NGHTTP2_NO_ERROR, nullptr, 0));
-  serialize(control_frames_, 0);  // Until it is sent, nghttp2 accepts new streams.
+  if (!session_) return terminate(NGHTTP2_NO_ERROR, "");
+  throw_if_error(nghttp2_submit_goaway(session_.get(), NGHTTP2_FLAG_NONE, last_stream_id_, NGHTTP2_NO_ERROR, nullptr, 0));
+  serialize_frames(control_frames_, 0);  // Until it is sent, nghttp2 accepts new streams.
 }
 
-void Http2Session::ping() {
+void Http2Session::send_ping() {
   if (started_ && !terminated_) throw_if_error(nghttp2_submit_ping(session_.get(), NGHTTP2_FLAG_NONE, as_uint8("alive???")));
 }
 
@@ -310,22 +310,22 @@ void Http2Session::close() {
   streams_.clear();
 }
 
-void Http2Session::respond(Stream& stream, const Headers& headers) {
+void Http2Session::send_headers(Stream& stream, const Headers& headers) {
   if (!terminated_ && !stream.is_finished()) throw_if_error(submit_headers(session_.get(), stream.id_, NGHTTP2_FLAG_NONE, headers));
 }
 
-void Http2Session::send(Stream& stream, std::string data) {
+void Http2Session::send_data(Stream& stream, std::string data) {
   if (terminated_ || stream.is_finished() || data.empty()) return;
   if (stream.unsent_bytes() > 0) {
-    stream.out_.erase(0, std::exchange(stream.out_offset_, 0)).append(data);
+    stream.send_buffer_.erase(0, std::exchange(stream.send_offset_, 0)).append(data);
     return;
   }
-  stream.out_ = std::move(data);
+  stream.send_buffer_ = std::move(data);
   const nghttp2_data_provider provider{.source = {}, .read_callback = Callbacks::read_data};
   throw_if_error(nghttp2_submit_data(session_.get(), NGHTTP2_FLAG_NONE, stream.id_, &provider));
 }
 
-void Http2Session::finish(Stream& stream, Headers trailers) {
+void Http2Session::finish_stream(Stream& stream, Headers trailers) {
   if (stream.is_finished()) return;
   stream.finishing_ = true;
   stream.trailers_ = std::move(trailers);
@@ -333,16 +333,16 @@ void Http2Session::finish(Stream& stream, Headers trailers) {
     throw_if_error(submit_headers(session_.get(), stream.id_, NGHTTP2_FLAG_END_STREAM, stream.trailers_));
 }
 
-Stream* Http2Session::find(std::int32_t id) {
+Stream* Http2Session::find_stream(std::int32_t id) {
   const auto found = std::ranges::find(streams_, id, &Stream::id_);
   return found == streams_.end() || (*found)->closed_ ? nullptr : found->get();
 }
 
-void Http2Session::remove_closed() {
+void Http2Session::remove_closed_streams() {
   std::erase_if(streams_, [](const auto& stream) { return stream->closed_; });
 }
 
-bool Http2Session::has_unsent() const {
+bool Http2Session::has_unsent_output() const {
   if (!control_frames_.empty()) return true;
   if (!session_ || terminated_) return false;
   return nghttp2_session_want_write(session_.get()) != 0 ||
@@ -350,19 +350,19 @@ bool Http2Session::has_unsent() const {
 }
 
 // Appends the frames that nghttp2 has queued, but DATA only while `out` is smaller than `max_bytes`.
-void Http2Session::serialize(std::string& out, std::size_t max_bytes) {
-  out_ = &out;
-  max_out_ = max_bytes;
+void Http2Session::serialize_frames(std::string& out, std::size_t max_bytes) {
+  output_ = &out;
+  max_output_bytes_ = max_bytes;
   for (auto bytes = next_output(session_.get()); !bytes.empty(); bytes = next_output(session_.get()))
     out += bytes;
-  out_ = nullptr;
+  output_ = nullptr;
   if (nghttp2_session_want_read(session_.get()) == 0) terminated_ = true;
 }
 
 void Http2Session::take_output(std::string& out, std::size_t max_bytes) {
   out += std::exchange(control_frames_, {});
-  if (session_ && !terminated_) serialize(out, max_bytes);
-  remove_closed();
+  if (session_ && !terminated_) serialize_frames(out, max_bytes);
+  remove_closed_streams();
 }
 
 }  // namespace cc::grpc_handler

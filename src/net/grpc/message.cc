@@ -12,32 +12,32 @@ constexpr std::size_t kPreallocateThreshold = 64u << 10;  // bytes; then memory 
 
 }  // namespace
 
-Status to_grpc_status(Code code) {
+StatusCode to_grpc_status(Code code) {
   switch (code) {
     case Code::invalid_argument:
-      return Status::invalid_argument;
+      return StatusCode::invalid_argument;
     case Code::not_found:
-      return Status::not_found;
+      return StatusCode::not_found;
     case Code::already_exists:
-      return Status::already_exists;
+      return StatusCode::already_exists;
     case Code::conflict:
-      return Status::aborted;
+      return StatusCode::aborted;
     case Code::unauthenticated:
-      return Status::unauthenticated;
+      return StatusCode::unauthenticated;
     case Code::permission_denied:
-      return Status::permission_denied;
+      return StatusCode::permission_denied;
     case Code::unavailable:
-      return Status::unavailable;
+      return StatusCode::unavailable;
     case Code::timeout:
-      return Status::deadline_exceeded;
+      return StatusCode::deadline_exceeded;
     case Code::exhausted:
-      return Status::resource_exhausted;
+      return StatusCode::resource_exhausted;
     case Code::corruption:
-      return Status::data_loss;
+      return StatusCode::data_loss;
     case Code::internal:
-      return Status::internal;
+      return StatusCode::internal;
   }
-  return Status::internal;
+  return StatusCode::internal;
 }
 
 std::string encode_status_message(std::string_view text) {
@@ -66,23 +66,23 @@ std::string frame_message(std::string_view message) {
   return out.append(prefix.data(), prefix.size()).append(message);
 }
 
-MessageReader::Progress MessageReader::consume(std::string_view& data, std::size_t max_bytes) {
+MessageReader::ReadStatus MessageReader::consume(std::string_view& data, std::size_t max_bytes) {
   while (prefix_size_ < kPrefixSize) {
-    if (data.empty()) return Progress::partial;
+    if (data.empty()) return ReadStatus::partial;
     prefix_[prefix_size_++] = static_cast<unsigned char>(data.front());
     data.remove_prefix(1);
     if (prefix_size_ < kPrefixSize) continue;
     for (std::size_t i = 1; i < kPrefixSize; ++i)
       declared_size_ = declared_size_ << 8u | prefix_[i];
   }
-  if (prefix_[0] == 1) return Progress::compressed;
-  if (prefix_[0] != 0) return Progress::malformed;
-  if (declared_size_ > max_bytes) return Progress::too_large;
+  if (prefix_[0] == 1) return ReadStatus::compressed;
+  if (prefix_[0] != 0) return ReadStatus::malformed;
+  if (declared_size_ > max_bytes) return ReadStatus::too_large;
   const std::size_t size = std::min(data.size(), declared_size_ - message_.size());
   if (message_.size() + size > kPreallocateThreshold) message_.reserve(declared_size_);
   message_.append(data.substr(0, size));
   data.remove_prefix(size);
-  return is_complete() ? Progress::complete : Progress::partial;
+  return is_complete() ? ReadStatus::complete : ReadStatus::partial;
 }
 
 std::string MessageReader::take_message() {

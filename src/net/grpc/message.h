@@ -11,7 +11,7 @@
 namespace cc::grpc {
 
 // The status codes of gRPC that this server uses.
-enum class Status : std::uint8_t {
+enum class StatusCode : std::uint8_t {
   ok = 0,
   invalid_argument = 3,
   deadline_exceeded = 4,
@@ -27,7 +27,7 @@ enum class Status : std::uint8_t {
   data_loss = 15,
   unauthenticated = 16,
 };
-Status to_grpc_status(Code code);
+StatusCode to_grpc_status(Code code);
 
 // For the field grpc-message; uses the first 1000 bytes of `text`.
 std::string encode_status_message(std::string_view text);
@@ -38,14 +38,14 @@ std::string frame_message(std::string_view message);
 // Assembles a message from pieces.
 class MessageReader {
  public:
-  enum class Progress { partial, complete, compressed, too_large, malformed };
+  enum class ReadStatus { partial, complete, compressed, too_large, malformed };
 
   // Consumes bytes of `data` up to the end of the message. too_large: its announced length exceeds `max_bytes`.
-  Progress consume(std::string_view& data, std::size_t max_bytes);
+  ReadStatus consume(std::string_view& data, std::size_t max_bytes);
   std::string take_message();  // returns the complete message and resets the reader
   bool has_started() const { return prefix_size_ > 0; }
   bool is_complete() const { return prefix_size_ == prefix_.size() && message_.size() == declared_size_; }
-  std::string_view received() const { return message_; }
+  std::string_view buffered_data() const { return message_; }
   std::size_t declared_size() const { return declared_size_; }
   std::size_t memory_usage() const { return message_.capacity(); }
 

@@ -38,7 +38,7 @@ void Server::start() {
   impl_->tasks.spawn("accept", impl_->listener.run_accept_loop([&connections](http::Socket socket, std::string address) {
     connections.add(std::move(socket), std::move(address));
   }));
-  impl_->tasks.spawn("sweep", connections.run_sweeps());
+  impl_->tasks.spawn("sweep", connections.run_timeout_sweeps());
 }
 
 void Server::stop_accepting() {
@@ -53,7 +53,7 @@ Task<> Server::stop(SteadyTime deadline) {
 }
 
 std::size_t Server::connection_count() const {
-  return impl_->connections.size();
+  return impl_->connections.connection_count();
 }
 
 }  // namespace cc::grpc_handler

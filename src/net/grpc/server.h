@@ -27,7 +27,7 @@ namespace cc::grpc {
 class Peer {
  public:
   virtual ~Peer() = default;
-  virtual const std::string& address() const = 0;  // of the client; a trusted proxy may have provided it
+  virtual const std::string& remote_address() const = 0;  // of the client; a trusted proxy may have provided it
   // Sends a message on the client's bidirectional stream. False when there is none, or too much unsent data: try again
   // later.
   virtual bool send(std::string message) = 0;
@@ -47,7 +47,7 @@ class Service {
   virtual ~Service() = default;
   // Called once for a message larger than kSmallMessageBytes, with at least its first kAdmissionPrefixBytes bytes. An error ends the
   // call before the rest is received.
-  virtual Result<> admit(std::string_view /*path*/, std::string_view /*begun*/) { return {}; }
+  virtual Result<> admit_large_message(std::string_view /*path*/, std::string_view /*begun*/) { return {}; }
   // A unary call. An Error becomes a gRPC status with its message.
   virtual Task<Result<std::string>> handle_call(std::string path, std::string message) = 0;
   // Called for each message on the client's bidirectional stream, in order, but not when it is opened.
@@ -55,7 +55,7 @@ class Service {
   virtual void on_stream_closed() = 0;  // by the client, or because of its error; not when the connection ends
 };
 
-struct Limits {
+struct ServerLimits {
   std::size_t max_message_bytes = 10u << 20;                 // larger messages get RESOURCE_EXHAUSTED
   std::uint32_t max_streams = 100;                     // maximum number of concurrent streams of a connection
   std::size_t max_unsent_bytes = 1u << 20;                   // bytes waiting on the bidirectional stream; see Peer::send()
@@ -75,7 +75,7 @@ class Server {
     std::string_view port_setting_name;          // the setting that error messages name
     std::vector<std::string> unary_methods = {};    // paths of unary calls, "/Request/request"
     std::vector<std::string> streaming_methods = {};  // paths of bidirectional streams; any other path is UNIMPLEMENTED
-    Limits limits;
+    ServerLimits limits;
     std::shared_ptr<http::TlsContext> tls;  // null: without TLS
     // Whether the proxy with this address may send the address of its client with the PROXY protocol.
     std::function<bool(std::string_view address)> is_trusted_proxy;

@@ -15,13 +15,13 @@ TEST_F(GrpcServer, AnswersCalls) {
   TestClient client(port());
   for (const std::string message : {"a", "b", ""}) {
     const auto& call = client.unary_call(kUnaryPath, message);
-    EXPECT_EQ(call.messages(), "answer to " + message + " ");
-    EXPECT_EQ(call.field(":status"), "200");
-    EXPECT_EQ(call.field("content-type"), "application/grpc");
+    EXPECT_EQ(call.format_messages(), "answer to " + message + " ");
+    EXPECT_EQ(call.header(":status"), "200");
+    EXPECT_EQ(call.header("content-type"), "application/grpc");
     EXPECT_EQ(call.status(), "0");
-    EXPECT_EQ(call.error, 0u);
+    EXPECT_EQ(call.error_code, 0u);
   }
-  EXPECT_EQ(services, 1);
+  EXPECT_EQ(service_count, 1);
 }
 
 TEST_F(GrpcServer, ReturnsErrorsWithStatusAndMessage) {
@@ -29,7 +29,7 @@ TEST_F(GrpcServer, ReturnsErrorsWithStatusAndMessage) {
   TestClient client(port());
   const auto& error = client.unary_call(kUnaryPath, "error");
   EXPECT_EQ(error.status(), "5");
-  EXPECT_EQ(error.message(), "no config \"%C3%A4\", 100%25 sure");
+  EXPECT_EQ(error.status_message(), "no config \"%C3%A4\", 100%25 sure");
   EXPECT_EQ(client.unary_call(kUnaryPath, "throw").status(), "13");
   EXPECT_EQ(client.unary_call("/test.Test/other", "x").status(), "12");
   EXPECT_EQ(client.unary_call(kUnaryPath, "a").status(), "0");
@@ -45,7 +45,7 @@ TEST_F(GrpcServer, StreamsInBothDirectionsBesideCalls) {
   EXPECT_EQ(client.receive_messages_until(stream, "of 3 "), "echo of 1 echo of 2 echo of 3 ");
   client.send(stream, "", true);
   EXPECT_EQ(client.wait_for_result(stream).status(), "0");
-  EXPECT_EQ(closed_streams, 1);
+  EXPECT_EQ(closed_stream_count, 1);
   EXPECT_EQ(client.receive_messages_until(client.start_call(kStreamPath, frame_message("4"), false), "of 4 "), "echo of 4 ");
 }
 
@@ -62,14 +62,14 @@ TEST_F(GrpcServer, TransfersLargeMessagesInBothDirections) {
   start();
   TestClient client(port(), 1'000);
   const auto& call = client.unary_call(kUnaryPath, std::string(9'000'000, 'm'));
-  EXPECT_EQ(call.messages(), "9000000 bytes ");
-  EXPECT_EQ(client.unary_call(kUnaryPath, "3000000").messages().size(), 3'000'001u);
+  EXPECT_EQ(call.format_messages(), "9000000 bytes ");
+  EXPECT_EQ(client.unary_call(kUnaryPath, "3000000").format_messages().size(), 3'000'001u);
   const auto& refused = client.unary_call(kUnaryPath, std::string((10u << 20) + 1, 'm'));
   EXPECT_EQ(refused.status(), "8");
-  EXPECT_THAT(refused.message(), HasSubstr("10485761 bytes"));
+  EXPECT_THAT(refused.status_message(), HasSubstr("10485761 bytes"));
   const auto& stranger = client.unary_call(kUnaryPath, "stranger" + std::string(1'000'000, 'm'));
   EXPECT_EQ(stranger.status(), "16");
-  EXPECT_EQ(stranger.message(), "Login required");
+  EXPECT_EQ(stranger.status_message(), "Login required");
   EXPECT_EQ(client.unary_call(kUnaryPath, "a").status(), "0");
 }
 
@@ -81,8 +81,8 @@ TEST_F(GrpcServer, InvalidMessageEndsOnlyItsCall) {
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, std::string("\0\0\0\0\2a", 6))).status(), "13");  // incomplete message
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "")).status(), "13");
   EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, frame_message("a") + frame_message("b"))).status(), "12");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{":method", "GET"}})).field(":status"), "405");
-  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{"content-type", "text/html"}})).field(":status"), "415");
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{":method", "GET"}})).header(":status"), "405");
+  EXPECT_EQ(client.wait_for_result(client.start_call(kUnaryPath, "", true, {{"content-type", "text/html"}})).header(":status"), "415");
   EXPECT_EQ(client.unary_call(kUnaryPath, "a").status(), "0");
 }
 
@@ -90,9 +90,9 @@ TEST_F(GrpcServer, CancelsACallWhenItsClientDoes) {
   start();
   TestClient client(port());
   const auto call = client.start_call(kUnaryPath, frame_message("wait"));
-  wait_until([&] { return waiting == 1; });
-  client.reset(call);
-  wait_until([&] { return waiting == 0; });
+  wait_until([&] { return waiting_call_count == 1; });
+  client.reset_stream(call);
+  wait_until([&] { return waiting_call_count == 0; });
   EXPECT_EQ(client.unary_call(kUnaryPath, "a").status(), "0");
 }
 
@@ -102,11 +102,11 @@ TEST_F(GrpcServer, ForgetsADisconnectedClient) {
     TestClient client(port());
     client.receive_messages_until(client.start_call(kStreamPath, frame_message("1"), false), "of 1 ");
     client.start_call(kUnaryPath, frame_message("wait"));
-    wait_until([&] { return waiting == 1; });
+    wait_until([&] { return waiting_call_count == 1; });
   }
   wait_until([&] { return connection_count() == 0; });
-  EXPECT_EQ(services, 0);
-  EXPECT_EQ(waiting, 0);
+  EXPECT_EQ(service_count, 0);
+  EXPECT_EQ(waiting_call_count, 0);
 }
 
 TEST_F(GrpcServer, LetsAServiceCloseItsConnection) {
@@ -114,13 +114,13 @@ TEST_F(GrpcServer, LetsAServiceCloseItsConnection) {
   TestClient streams(port()), calls(port());
   const auto stream = streams.start_call(kStreamPath, frame_message("1") + frame_message("close"), false);
   EXPECT_EQ(streams.receive_until_closed(), "0 ");
-  EXPECT_EQ(streams.wait_for_result(stream).messages(), "echo of 1 ");
+  EXPECT_EQ(streams.wait_for_result(stream).format_messages(), "echo of 1 ");
   EXPECT_EQ(streams.wait_for_result(stream).status(), "14");
   const auto call = calls.start_call(kUnaryPath, frame_message("close"));
   EXPECT_EQ(calls.receive_until_closed(), "0 ");
-  EXPECT_EQ(calls.wait_for_result(call).messages(), "answer to close ");
-  streams.raw().close();
-  calls.raw().close();
+  EXPECT_EQ(calls.wait_for_result(call).format_messages(), "answer to close ");
+  streams.raw_client().close();
+  calls.raw_client().close();
   wait_until([&] { return connection_count() == 0; });
 }
 
@@ -139,16 +139,16 @@ TEST_F(GrpcServer, StopsAfterAnsweringItsCalls) {
   TestClient client(port());
   const auto stream = client.start_call(kStreamPath, frame_message("1"), false);
   const auto call = client.start_call(kUnaryPath, frame_message("wait"));
-  wait_until([&] { return waiting == 1; });
+  wait_until([&] { return waiting_call_count == 1; });
   auto stopping = stop_async(std::chrono::seconds(1000));
-  while (client.goaway().empty())
+  while (client.goaway_reason().empty())
     ASSERT_TRUE(client.receive());
-  EXPECT_FALSE(http::RawClient(port()).connected());
-  wake();
-  EXPECT_EQ(client.wait_for_result(call).messages(), "answer to wait ");
+  EXPECT_FALSE(http::RawClient(port()).is_connected());
+  wake_waiting_calls();
+  EXPECT_EQ(client.wait_for_result(call).format_messages(), "answer to wait ");
   EXPECT_EQ(client.wait_for_result(stream).status(), "14");
   EXPECT_EQ(client.receive_until_closed(), "0 ");
-  client.raw().close();
+  client.raw_client().close();
   stopping.get();
 }
 
@@ -158,19 +158,19 @@ TEST_F(GrpcServer, EndsUnfinishedCallsAtTheDeadline) {
   http::RawClient half(port());
   half.send("PRI * HT");
   client.start_call(kUnaryPath, frame_message("wait"));
-  wait_until([&] { return waiting == 1 && connection_count() == 3; });
+  wait_until([&] { return waiting_call_count == 1 && connection_count() == 3; });
   auto stopping = stop_async(std::chrono::milliseconds(20));
   clock.advance(std::chrono::milliseconds(20));
   stopping.get();
-  EXPECT_EQ(waiting, 0);
+  EXPECT_EQ(waiting_call_count, 0);
 }
 
 TEST_F(GrpcServer, GetsTheAddressOfTheClientFromATrustedProxy) {
   options.is_trusted_proxy = [](std::string_view address) { return address == "127.0.0.1"; };
   start();
   TestClient proxied(port(), 65'535, "PROXY TCP4 192.0.2.7 10.0.0.1 51234 9848\r\n"), direct(port());
-  EXPECT_EQ(proxied.unary_call(kUnaryPath, "address").messages(), "192.0.2.7 ");
-  EXPECT_EQ(direct.unary_call(kUnaryPath, "address").messages(), "127.0.0.1 ");
+  EXPECT_EQ(proxied.unary_call(kUnaryPath, "address").format_messages(), "192.0.2.7 ");
+  EXPECT_EQ(direct.unary_call(kUnaryPath, "address").format_messages(), "127.0.0.1 ");
 }
 
 }  // namespace

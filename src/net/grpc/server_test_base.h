@@ -24,7 +24,7 @@ namespace cc::grpc {
 
 inline const std::string kUnaryPath = "/test.Test/call", kStreamPath = "/test.Test/stream";
 
-inline std::string call_header_block() {
+inline std::string make_unary_header_block() {
   return encode_header_block({{":method", "POST"},
                        {":scheme", "http"},
                        {":path", kUnaryPath},
@@ -33,21 +33,21 @@ inline std::string call_header_block() {
 }
 
 struct ServerTest : ::testing::Test {
-  // Responds to "x" with "answer to x"; to "wait" after wake(); to "error" with an Error; to a number with that many
+  // Responds to "x" with "answer to x"; to "wait" after wake_waiting_calls(); to "error" with an Error; to a number with that many
   // bytes.
   struct EchoService final : Service {
-    EchoService(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.services; }
-    ~EchoService() override { --test.services; }
-    Result<> admit(std::string_view, std::string_view prefix) override {
+    EchoService(ServerTest& test_, Peer& peer_) : test(test_), peer(peer_) { ++test.service_count; }
+    ~EchoService() override { --test.service_count; }
+    Result<> admit_large_message(std::string_view, std::string_view prefix) override {
       if (prefix.starts_with("stranger")) return fail(Code::unauthenticated, "Login required");
       return {};
     }
     Task<Result<std::string>> handle_call(std::string, std::string message) override {
       if (message == "error") co_return fail(Code::not_found, "no config \"ä\", 100% sure");
       if (message == "throw") throw std::runtime_error("as the test wants");
-      if (message == "address") co_return peer.address();
+      if (message == "address") co_return peer.remote_address();
       if (message == "close") peer.close();
-      if (message == "wait") co_await test.wait();
+      if (message == "wait") co_await test.wait_for_wakeup();
       if (!message.empty() && message[0] > '0' && message[0] <= '9') co_return std::string(std::stoul(message), 'x');
       if (message.size() > 1000) co_return std::to_string(message.size()) + " bytes";
       co_return "answer to " + message;
@@ -55,13 +55,13 @@ struct ServerTest : ::testing::Test {
     void on_message(std::string_view, std::string message) override {
       if (message == "close") return peer.close();
       if (message.starts_with("times ")) {
-        while (test.sent < 1000 && peer.send(std::string(std::stoul(message.substr(6)), 'y')))
-          ++test.sent;
+        while (test.sent_message_count < 1000 && peer.send(std::string(std::stoul(message.substr(6)), 'y')))
+          ++test.sent_message_count;
         return;
       }
       peer.send("echo of " + message);
     }
-    void on_stream_closed() override { ++test.closed_streams; }
+    void on_stream_closed() override { ++test.closed_stream_count; }
 
     ServerTest& test;
     Peer& peer;
@@ -76,25 +76,25 @@ struct ServerTest : ::testing::Test {
   ~ServerTest() override {
     clock.advance(std::chrono::hours(24));
     stop(std::chrono::seconds(0));
-    work.reset();
+    work_guard.reset();
     if (thread.joinable()) thread.join();
-    EXPECT_EQ(usage.connections, 0u);
+    EXPECT_EQ(usage.connection_count, 0u);
     EXPECT_EQ(usage.request_memory.used_bytes, 0u);
     EXPECT_EQ(usage.response_memory.used_bytes, 0u);
-    EXPECT_EQ(services, 0);
+    EXPECT_EQ(service_count, 0);
   }
 
-  Task<> wait() {
+  Task<> wait_for_wakeup() {
     struct ScopedCount {
       explicit ScopedCount(std::atomic<int>& target) : counter(target) { ++counter; }
       ~ScopedCount() { --counter; }
       std::atomic<int>& counter;
-    } count(waiting);
+    } count(waiting_call_count);
     boost::system::error_code woken;
-    co_await wakeup.async_wait(asio::redirect_error(asio::use_awaitable, woken));
+    co_await wakeup_timer.async_wait(asio::redirect_error(asio::use_awaitable, woken));
   }
-  void wake() {
-    run_on_io_thread([&] { wakeup.expires_after(std::chrono::seconds(0)); });
+  void wake_waiting_calls() {
+    run_on_io_thread([&] { wakeup_timer.expires_after(std::chrono::seconds(0)); });
   }
 
   void start() {
@@ -132,12 +132,12 @@ struct ServerTest : ::testing::Test {
   }
 
   asio::io_context io{1};
-  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work{io.get_executor()};
-  asio::steady_timer wakeup{io, SteadyTime::max()};
+  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work_guard{io.get_executor()};
+  asio::steady_timer wakeup_timer{io, SteadyTime::max()};
   ManualClock clock;  // only advanced by tests
   http::ResourceUsage usage;
   Server::Options options;
-  std::atomic<int> services = 0, waiting = 0, closed_streams = 0, sent = 0;
+  std::atomic<int> service_count = 0, waiting_call_count = 0, closed_stream_count = 0, sent_message_count = 0;
   std::unique_ptr<Server> server;
   std::thread thread;
   bool stopped = false;

@@ -22,15 +22,15 @@ enum class FrameType : std::uint8_t {
   window_update,
   continuation
 };
-inline constexpr std::uint8_t kEndStream = 0x1, kAck = 0x1, kEndHeaders = 0x4, kPadded = 0x8, kWithPriority = 0x20;
+inline constexpr std::uint8_t kFlagEndStream = 0x1, kFlagAck = 0x1, kFlagEndHeaders = 0x4, kFlagPadded = 0x8, kFlagPriority = 0x20;
 
-inline std::string encode_frame(FrameType type, std::uint8_t flags, std::uint32_t stream, std::string_view payload = "") {
+inline std::string encode_frame(FrameType type, std::uint8_t flags, std::uint32_t stream_id, std::string_view payload = "") {
   const auto big_endian = [](std::size_t n) {
     return std::string{static_cast<char>(n >> 24u), static_cast<char>(n >> 16u), static_cast<char>(n >> 8u),
                        static_cast<char>(n)};
   };
   return big_endian(payload.size()).substr(1) + static_cast<char>(type) + static_cast<char>(flags) +
-         big_endian(stream) + std::string(payload);
+         big_endian(stream_id) + std::string(payload);
 }
 
 inline const std::string kClientPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + encode_frame(FrameType::settings, 0, 0);

@@ -17,11 +17,11 @@ struct GrpcTls : ServerTest {
 
   // Calls with this message, and returns the protocol chosen by ALPN and the response up to `end`.
   std::string call_over_tls(const std::string& message, std::string_view protocols, std::string_view end) {
-    std::string request = kClientPreface + encode_frame(FrameType::headers, kEndHeaders, 1, call_header_block());
+    std::string request = kClientPreface + encode_frame(FrameType::headers, kFlagEndHeaders, 1, make_unary_header_block());
     const std::string data = frame_message(message);
     constexpr std::size_t kFrame = 16'384;
     for (std::size_t at = 0; at < data.size(); at += kFrame) {
-      const std::uint8_t end_of_data = at + kFrame < data.size() ? 0 : kEndStream;
+      const std::uint8_t end_of_data = at + kFrame < data.size() ? 0 : kFlagEndStream;
       request += encode_frame(FrameType::data, end_of_data, 1, data.substr(at, kFrame));
     }
 
@@ -63,7 +63,7 @@ TEST_F(GrpcTls, ReportsMissingTls) {
   TestClient client(port());
   client.start_call(kUnaryPath, frame_message("a"));
   EXPECT_EQ(client.receive_until_closed(), "12 this port speaks TLS");
-  EXPECT_EQ(services, 0);
+  EXPECT_EQ(service_count, 0);
 }
 
 }  // namespace

@@ -19,9 +19,9 @@ struct HttpBackground : ServerTest {
   HttpBackground() {
     add_routes(router, "home");
     add_routes(background_router, "background");
-    background = Server::create_background(background_io, options, background_router, usage, clock);
+    background = Server::create_background_server(background_io, options, background_router, usage, clock);
     add_routes(reads_router, "reads");
-    for_reads = Server::create_background(reads_io, options, reads_router, usage, clock);
+    for_reads = Server::create_background_server(reads_io, options, reads_router, usage, clock);
     server = Server::listen(io, options, router, usage, clock).value();
     server->set_background_servers(*background, *for_reads);
     server->start();
@@ -39,7 +39,7 @@ struct HttpBackground : ServerTest {
     background_thread.join();
     reads_work.reset();
     reads_thread.join();
-    work.reset();
+    work_guard.reset();
     thread.join();
   }
 
@@ -50,7 +50,7 @@ struct HttpBackground : ServerTest {
     to.add(
         Method::get, "/deferred",
         [name](Request& request) -> Task<Response> {
-          co_return Response::text(200, request.try_defer() ? "discarded" : name);
+          co_return Response::text(200, request.try_defer_to_background() ? "discarded" : name);
         },
         HandlerCost::bounded);
     to.add(Method::get, "/blocks", [this](Request&) -> Task<Response> {
@@ -60,7 +60,7 @@ struct HttpBackground : ServerTest {
     });
     to.add(
         Method::get, "/large",
-        [this](Request&) -> Task<Response> { co_return Response::text(200, "").shared_body(large, *large); },
+        [this](Request&) -> Task<Response> { co_return Response::text(200, "").set_shared_body(large, *large); },
         HandlerCost::bounded);
   }
   void block_background(RawClient& client) {
@@ -117,9 +117,9 @@ TEST_F(HttpBackground, ConnectionsThatEndThereAreNoLongerCounted) {
   EXPECT_TRUE(closes.is_at_eof());
   closes.close();
   block_background(resets);
-  resets.reset();
+  resets.close_with_reset();
   go_on();
-  wait_until([&] { return usage.connections == 0; });
+  wait_until([&] { return usage.connection_count == 0; });
 }
 
 TEST_F(HttpBackground, StopWaitsForARequestThere) {

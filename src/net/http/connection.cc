@@ -21,13 +21,13 @@ constexpr unsigned kMaxConsecutiveResponses = 32;
 
 }  // namespace
 
-Connection::Connection(ConnectionManager& manager, Socket socket, std::string remote_address, bool probe_only)
+Connection::Connection(ConnectionManager& manager, Socket socket, std::string remote_address, bool health_probe_only)
     : owner_(manager),
       manager_(&manager),
       transport_(std::move(socket), manager.options().tls.get()),
       remote_address_(std::move(remote_address)),
-      probe_only_(probe_only),
-      trusted_(manager.is_trusted_proxy(remote_address_)) {}
+      health_probe_only_(health_probe_only),
+      from_trusted_proxy_(manager.is_trusted_proxy(remote_address_)) {}
 
 void Connection::enter_phase(Phase phase) {
   enter_phase(phase, manager_->now());
@@ -37,14 +37,14 @@ void Connection::enter_phase(Phase phase) {
 void Connection::enter_phase(Phase phase, SteadyTime now) {
   phase_ = phase;
   expired_ = false;
-  const Limits& limits = manager_->limits();
+  const ServerLimits& limits = manager_->limits();
   switch (phase) {
     case Phase::handshake:
     case Phase::header:
       deadline_ = now + limits.header_timeout;
       break;
     case Phase::idle:
-      deadline_ = now + (probe_only_ ? limits.header_timeout : limits.idle_timeout);
+      deadline_ = now + (health_probe_only_ ? limits.header_timeout : limits.idle_timeout);
       break;
     case Phase::body:
       deadline_ = now + limits.body_timeout;
@@ -62,10 +62,10 @@ void Connection::enter_phase(Phase phase, SteadyTime now) {
   }
 }
 
-// Waits until the socket is ready for want_. Sets error_.
+// Waits until the socket is ready for awaited_io_. Sets error_.
 Task<> Connection::wait_for_socket() {
   consecutive_responses_ = 0;
-  return transport_.socket().async_wait(want_ == Transport::Status::want_write ? Socket::wait_write : Socket::wait_read,
+  return transport_.socket().async_wait(awaited_io_ == Transport::Status::want_write ? Socket::wait_write : Socket::wait_read,
                                         asio::redirect_error(asio::use_awaitable, error_));
 }
 
@@ -86,7 +86,7 @@ void Connection::close_when_idle() {
 void Connection::abort() {
   aborted_ = true;
   transport_.close();
-  signal_.emit(asio::cancellation_type::terminal);
+  cancel_signal_.emit(asio::cancellation_type::terminal);
 }
 
 void Connection::evict() {
@@ -97,7 +97,7 @@ void Connection::evict() {
 }
 
 unsigned Connection::eviction_priority() const {
-  if (evicted_) return kNotEvictable;
+  if (evicted_) return kNeverEvictPriority;
   switch (phase_) {
     case Phase::idle:
     case Phase::handshake:
@@ -110,18 +110,18 @@ unsigned Connection::eviction_priority() const {
     case Phase::sending:
       return 3;
     case Phase::handling:
-      return kNotEvictable;
+      return kNeverEvictPriority;
   }
-  return kNotEvictable;
+  return kNeverEvictPriority;
 }
 
-SteadyTime Connection::on_wait_started() {
+SteadyTime Connection::on_long_poll_started() {
   manager_->watch_for_disconnect(*this);
-  const std::chrono::milliseconds max_wait = manager_->limits().max_wait;
-  return started_at_ + std::min(max_wait, proxy_wait_limit(*request_).value_or(max_wait));
+  const std::chrono::milliseconds max_wait = manager_->limits().max_long_poll_timeout;
+  return started_at_ + std::min(max_wait, proxy_long_poll_limit(*request_).value_or(max_wait));
 }
 
-bool Connection::check_long_running() {
+bool Connection::detect_long_running_handler() {
   return phase_ == Phase::handling && std::exchange(seen_by_sweep_, true);
 }
 
@@ -133,9 +133,9 @@ void Connection::move_to(ConnectionManager& manager, asio::io_context& context) 
 }
 
 Task<> Connection::run() {
-  if ((trusted_ || transport_.is_tls()) && !co_await receive_proxy_header()) co_return;
+  if ((from_trusted_proxy_ || transport_.is_tls()) && !co_await receive_proxy_header()) co_return;
   if (transport_.is_tls() && !co_await run_handshake()) co_return;
-  if (transport_.needs_tls()) {
+  if (transport_.is_plain_http_denied()) {
     reject({400, errors::PortSpeaksHttps{}});
     send_rejection();
     if (!pending_response_) co_await linger();
@@ -147,7 +147,7 @@ Task<> Connection::run() {
 Task<> Connection::resume() {
   SteadyTime now = manager_->now();
   while ((keep_alive_ || request_) && !aborted_) {
-    ReceiveResult received = ReceiveResult::request;
+    ReceiveResult received = ReceiveResult::complete;
     if (!request_) {
       offloaded_ = false;
       enter_phase(Phase::idle, now);
@@ -168,7 +168,7 @@ Task<> Connection::resume() {
     const bool was_offloaded = offloaded_;
     if (received == ReceiveResult::rejected) {
       send_rejection();
-    } else if (const Handler* handler = route()) {
+    } else if (const Handler* handler = route_request()) {
       if (request_->method == Method::put && !offloaded_ && !manager_->write_limiter().try_acquire()) {
         co_await manager_->write_limiter().acquire();
         if (aborted_) co_return;
@@ -180,10 +180,10 @@ Task<> Connection::resume() {
           co_return;
         }
         if (needs_secret_guard(*request_, response)) {
-          co_await manager_->options().guard_secrets(*request_, response);
-        } else if (manager_->options().compress && is_compressible(response)) {
-          response.header("Vary", "Accept-Encoding");
-          if (request_->preferred_encoding != ContentEncoding::identity) co_await manager_->compress(*request_, response);
+          co_await manager_->options().secret_guard(*request_, response);
+        } else if (manager_->options().compression_enabled && is_compressible(response)) {
+          response.add_header("Vary", "Accept-Encoding");
+          if (request_->preferred_encoding != ContentEncoding::identity) co_await manager_->compress_response(*request_, response);
         }
         respond(std::move(response));
       } catch (const std::exception& e) {
@@ -209,31 +209,31 @@ Task<> Connection::resume() {
 Task<bool> Connection::receive_proxy_header() {
   if (manager_->is_stopping()) co_return false;
   enter_phase(transport_.is_tls() ? Phase::handshake : Phase::idle);
-  want_ = Transport::Status::want_read;
+  awaited_io_ = Transport::Status::want_read;
   for (ProxyHeaderReader reader;;) {
     co_await wait_for_socket();
     if (error_) co_return false;
-    const std::optional<ProxyHeader> header = reader.read(fd(), trusted_);
+    const std::optional<ProxyHeader> header = reader.read(fd(), from_trusted_proxy_);
     if (reader.is_closed()) co_return false;
     if (!header) continue;
-    if (header->kind != ProxyHeader::Kind::none && !trusted_) {
+    if (header->status != ProxyHeader::ParseStatus::none && !from_trusted_proxy_) {
       // Without TLS the client also gets an error: reject_request_line().
       manager_->log_untrusted_proxy(remote_address_);
       co_return false;
     }
-    if (header->kind == ProxyHeader::Kind::malformed) {
+    if (header->status == ProxyHeader::ParseStatus::malformed) {
       kLog.warn("a proxy sent a malformed PROXY protocol header", {{"address", remote_address_}});
       co_return false;
     }
-    if (header->kind == ProxyHeader::Kind::partial) continue;
-    if (header->kind == ProxyHeader::Kind::none) {
+    if (header->status == ProxyHeader::ParseStatus::partial) continue;
+    if (header->status == ProxyHeader::ParseStatus::none) {
       // The first bytes looked like such a header, but were not.
-      if (!reader.consumed_bytes().empty() && transport_.is_tls()) co_return false;
-      pending_ = reader.consumed_bytes();
+      if (!reader.consumed_input().empty() && transport_.is_tls()) co_return false;
+      pending_input_ = reader.consumed_input();
     } else if (!header->client_ip.empty()) {
       remote_address_ = header->client_ip;
       has_proxy_header_ = true;
-      trusted_ = manager_->is_trusted_proxy(remote_address_);
+      from_trusted_proxy_ = manager_->is_trusted_proxy(remote_address_);
     }
     co_return true;
   }
@@ -245,7 +245,7 @@ Task<bool> Connection::run_handshake() {
     const auto progress = transport_.handshake();
     if (progress.status == Transport::Status::done) co_return true;
     if (progress.status == Transport::Status::closed) co_return false;
-    want_ = progress.status;
+    awaited_io_ = progress.status;
     co_await wait_for_socket();
     if (error_) co_return false;
   }
@@ -255,13 +255,13 @@ Task<bool> Connection::run_handshake() {
 SteadyTime Connection::complete_request() {
   const SteadyTime now = manager_->now();
   if (const ResponseCallback& on_response = manager_->options().on_response)
-    on_response(request_->route, request_->method, status_,
+    on_response(request_->route_pattern, request_->method, response_status_,
                 request_->is_long_polling() ? std::nullopt : std::optional<std::chrono::nanoseconds>(now - started_at_));
-  if (kLog.enabled(LogLevel::debug)) {
+  if (kLog.is_enabled(LogLevel::debug)) {
     kLog.debug("answered",
                {{"method", to_string(request_->method)},
                 {"path", request_->path()},
-                {"status", status_},
+                {"status", response_status_},
                 {"request_id", request_->request_id},
                 {"address", request_->remote_address.empty() ? remote_address_ : request_->remote_address}});
   }

@@ -21,10 +21,10 @@ namespace cc::http {
 
 class ConnectionManager;
 
-class Connection final : private WaitObserver {
+class Connection final : private LongPollObserver {
  public:
-  // `probe_only`: all regular places are taken; only health checks (Server::Options::probes) are answered.
-  Connection(ConnectionManager& manager, Socket socket, std::string remote_address, bool probe_only);
+  // `health_probe_only`: all regular places are taken; only health checks (Server::Options::probes) are answered.
+  Connection(ConnectionManager& manager, Socket socket, std::string remote_address, bool health_probe_only);
   Connection(const Connection&) = delete;
   Connection& operator=(const Connection&) = delete;
 
@@ -35,14 +35,14 @@ class Connection final : private WaitObserver {
 
   // For moving between threads, while no coroutine of the connection runs.
   ConnectionManager& owner() const { return owner_; }  // the manager that has accepted it
-  bool has_pending_request() const { return offloaded_ && request_ && !aborted_; }
-  bool has_bounded_read() const { return bounded_read_; }  // which background server that request is for
+  bool has_offloaded_request() const { return offloaded_ && request_ && !aborted_; }
+  bool is_bounded_cost_read() const { return bounded_cost_read_; }  // which background server that request is for
   void move_to(ConnectionManager& manager, asio::io_context& context);
   bool is_aborted() const { return aborted_; }
   void mark_aborted() { aborted_ = true; }
 
-  asio::cancellation_signal& signal() { return signal_; }
-  bool is_probe_only() const { return probe_only_; }
+  asio::cancellation_signal& cancel_signal() { return cancel_signal_; }
+  bool is_health_probe_only() const { return health_probe_only_; }
   const std::string& remote_address() const { return remote_address_; }
 
   // Called by the sweep and at shutdown. They may destroy the connection before they return.
@@ -51,23 +51,23 @@ class Connection final : private WaitObserver {
   void abort();  // the client has disconnected, or the time for shutdown is over
   // Closes this connection in favour of a new one. Not while a handler runs: see eviction_priority().
   void evict();
-  // How much work closing it would lose, from 0 for an idle connection; kNotEvictable while a handler runs, or when it
+  // How much work closing it would lose, from 0 for an idle connection; kNeverEvictPriority while a handler runs, or when it
   // is already closing.
-  static constexpr unsigned kNotEvictable = 4;
+  static constexpr unsigned kNeverEvictPriority = 4;
   unsigned eviction_priority() const;
   SteadyTime deadline() const { return deadline_; }
   // Whether the same handler was already running at the last call: then it is worth checking whether the client is
   // still connected.
-  bool check_long_running();
+  bool detect_long_running_handler();
   int fd() { return transport_.socket().native_handle(); }
-  bool is_waiting() const { return phase_ == Phase::handling && request_ && request_->is_long_polling(); }
+  bool is_long_polling() const { return phase_ == Phase::handling && request_ && request_->is_long_polling(); }
 
   int watched_fd = -1;  // for ConnectionManager::watch_for_disconnect()
 
  private:
   // The state, which determines the time limit.
   enum class Phase : unsigned char { handshake, idle, header, body, handling, sending, lingering };
-  enum class ReceiveResult : unsigned char { request, need_more, rejected, closed };
+  enum class ReceiveResult : unsigned char { complete, need_more, rejected, closed };
   friend class ChunkWriter;
 
   // The remaining time for a client to receive the response, renewed for each MiB.
@@ -83,7 +83,7 @@ class Connection final : private WaitObserver {
     std::string_view body;  // of the response
   };
 
-  SteadyTime on_wait_started() override;
+  SteadyTime on_long_poll_started() override;
   void enter_phase(Phase phase);
   void enter_phase(Phase phase, SteadyTime now);
   Task<> wait_for_socket();
@@ -103,7 +103,7 @@ class Connection final : private WaitObserver {
   bool reserve_header_memory();
   void release_buffer();
 
-  const Handler* route();  // null: already answered with an error, or it goes to the background thread
+  const Handler* route_request();  // null: already answered with an error, or it goes to the background thread
   bool is_in_background() const { return manager_ != &owner_; }
   void respond(Response response);
   void respond_internal_error(std::string_view reason);
@@ -120,9 +120,9 @@ class Connection final : private WaitObserver {
   ConnectionManager& owner_;
   ConnectionManager* manager_;  // of the thread on which the connection is now
   Transport transport_;
-  asio::cancellation_signal signal_;
+  asio::cancellation_signal cancel_signal_;
   std::string remote_address_;  // from the socket or the PROXY header; a request may name another one
-  std::string pending_;         // received but not parsed; begins at pending_offset_
+  std::string pending_input_;         // received but not parsed; begins at pending_offset_
   std::uint32_t pending_offset_ = 0;
   MemoryReservation pending_reservation_;  // memory of a large, incomplete header
   HeaderScanner header_scanner_;
@@ -134,22 +134,22 @@ class Connection final : private WaitObserver {
   SteadyTime deadline_ = SteadyTime::max();
   SteadyTime started_at_{};
   AcceptedEncodings accepted_encodings_;
-  unsigned short status_ = 0;   // status of the response
+  unsigned short response_status_ = 0;   // status of the response
   unsigned char consecutive_responses_ = 0;  // consecutive requests without waiting
   Phase phase_ = Phase::idle;
-  Transport::Status want_ = Transport::Status::want_read;
-  const bool probe_only_;
-  bool trusted_;  // remote_address_ belongs to a trusted proxy
+  Transport::Status awaited_io_ = Transport::Status::want_read;
+  const bool health_probe_only_;
+  bool from_trusted_proxy_;  // remote_address_ belongs to a trusted proxy
   bool has_proxy_header_ = false;
   bool is_first_request_ = true;
-  bool http11_ = true;
+  bool is_http11_ = true;
   bool keep_alive_ = true;     // the connection stays open after this response
   bool evicted_ = false;  // closed in favour of a new connection
   bool expired_ = false;
   bool aborted_ = false;
-  bool seen_by_sweep_ = false;        // see check_long_running()
+  bool seen_by_sweep_ = false;        // see detect_long_running_handler()
   bool offloaded_ = false;         // the current request goes to the background thread, or has been there
-  bool bounded_read_ = false;  // see has_bounded_read()
+  bool bounded_cost_read_ = false;  // see is_bounded_cost_read()
   bool admitted_ = false;      // the client may send a large body
 };
 

@@ -39,7 +39,7 @@ std::string client_network(const std::string& address) {
 }
 
 // A quarter of the shortest time limit, between 10 and 500 ms.
-std::chrono::milliseconds sweep_interval(const Limits& limits) {
+std::chrono::milliseconds sweep_interval(const ServerLimits& limits) {
   const auto min_timeout = std::min({limits.header_timeout, limits.body_timeout, limits.write_timeout, limits.idle_timeout});
   return std::clamp<std::chrono::milliseconds>(min_timeout / 4, std::chrono::milliseconds(10),
                                                std::chrono::milliseconds(500));
@@ -65,27 +65,27 @@ ConnectionManager::ConnectionManager(asio::io_context& context, Server::Options 
       usage_(usage),
       clock_(clock),
       sweep_interval_(sweep_interval(options_.limits)),
-      drained_(context, SteadyTime::max()),
-      id_prefix_(random_id().substr(18)) {
-  update_date();
+      drain_timer_(context, SteadyTime::max()),
+      request_id_prefix_(random_id().substr(18)) {
+  update_date_header();
 }
 
 ConnectionManager::~ConnectionManager() = default;
 
 void ConnectionManager::add(Socket socket, std::string remote_address) {
   if (stopping_) return;
-  const bool full = usage_.connections.fetch_add(1, std::memory_order_relaxed) >= usage_.max_connections;
-  const bool probe_only = full && !evict(false);
-  if (probe_only) {
-    usage_.connections.fetch_sub(1, std::memory_order_relaxed);
+  const bool full = usage_.connection_count.fetch_add(1, std::memory_order_relaxed) >= usage_.max_connections;
+  const bool health_probe_only = full && !try_evict_connection(false);
+  if (health_probe_only) {
+    usage_.connection_count.fetch_sub(1, std::memory_order_relaxed);
     const auto max = std::clamp<std::size_t>(usage_.max_connections / kEvictionDivisor, 4, kMaxProbeConnections);
     // If this thread has no reserved connection to close, the new one is accepted anyway.
-    if (g_probe_connections >= max) evict(true);
+    if (g_probe_connections >= max) try_evict_connection(true);
     if (g_probe_connections >= 4 * kMaxProbeConnections) return;
     ++g_probe_connections;
   }
   const auto connection =
-      connections_.emplace(connections_.end(), *this, std::move(socket), std::move(remote_address), probe_only);
+      connections_.emplace(connections_.end(), *this, std::move(socket), std::move(remote_address), health_probe_only);
   serve(connection, connection->run());
 }
 
@@ -98,25 +98,25 @@ void ConnectionManager::serve(std::list<Connection>::iterator connection, Task<>
 void ConnectionManager::on_connection_done(std::list<Connection>::iterator connection) {
   // Its descriptor may be closed, and in use again.
   const auto watched = static_cast<std::size_t>(std::exchange(connection->watched_fd, -1));
-  if (watched < watched_.size() && watched_[watched] == &*connection) watched_[watched] = nullptr;
+  if (watched < watched_by_fd_.size() && watched_by_fd_[watched] == &*connection) watched_by_fd_[watched] = nullptr;
   if (&connection->owner() != this) return hand_off(connection, connection->owner());
-  if (!connection->has_pending_request()) return remove(connection);
+  if (!connection->has_offloaded_request()) return remove(connection);
   ++offloaded_count_;
-  hand_off(connection, connection->has_bounded_read() ? *read_background_ : *background_);
+  hand_off(connection, connection->is_bounded_cost_read() ? *background_read_manager_ : *background_manager_);
 }
 
 // Moves the node of the list, so the connection keeps its address.
 void ConnectionManager::hand_off(std::list<Connection>::iterator connection, ConnectionManager& target) {
   std::list<Connection> node;
   node.splice(node.end(), connections_, connection);
-  if (is_empty()) drained_.cancel();
+  if (is_empty()) drain_timer_.cancel();
   connection->move_to(target, target.context_);
   asio::post(target.context_, [&target, node = std::move(node)]() mutable { target.adopt(std::move(node)); });
 }
 
-void ConnectionManager::adopt(std::list<Connection> node) {
-  const auto connection = node.begin();
-  connections_.splice(connections_.end(), node);
+void ConnectionManager::adopt(std::list<Connection> list_node) {
+  const auto connection = list_node.begin();
+  connections_.splice(connections_.end(), list_node);
   if (&connection->owner() != this) {
     // After stop() nothing would enforce time limits here. The request returns, and is handled at home.
     if (stopping_) return hand_off(connection, connection->owner());
@@ -127,16 +127,16 @@ void ConnectionManager::adopt(std::list<Connection> node) {
   serve(connection, connection->resume());
 }
 
-Task<> ConnectionManager::compress(const Request& request, Response& response) {
-  if (response.release() != nullptr && options().compress_content) return options().compress_content(request, response);
+Task<> ConnectionManager::compress_response(const Request& request, Response& response) {
+  if (response.config_release() != nullptr && options().release_compressor) return options().release_compressor(request, response);
   constexpr std::size_t kMaxInlineBytes = 16u << 10;  // about 0.1 ms
-  if (!has_background() || response.bytes().size() <= kMaxInlineBytes) {
-    http::compress(response, request.preferred_encoding);
+  if (!can_offload() || response.body().size() <= kMaxInlineBytes) {
+    http::compress_body(response, request.preferred_encoding);
     return []() -> Task<> { co_return; }();
   }
-  return run_on(read_background_->context_.get_executor(), [&] {
+  return run_on_executor(background_read_manager_->context_.get_executor(), [&] {
     try {
-      http::compress(response, request.preferred_encoding);
+      http::compress_body(response, request.preferred_encoding);
     } catch (const std::bad_alloc&) {
       return;  // it is sent as it is
     }
@@ -145,10 +145,10 @@ Task<> ConnectionManager::compress(const Request& request, Response& response) {
 
 // Closes connections that are idle or nearly so, from the address with most of them; false when there are none. Closes
 // several at once, since finding them needs a scan of all connections.
-bool ConnectionManager::evict(bool probe_only) {
+bool ConnectionManager::try_evict_connection(bool health_probe_only) {
   std::unordered_map<std::string, std::vector<Connection*>> by_network;
   for (Connection& connection : connections_) {
-    if (connection.is_probe_only() == probe_only && connection.eviction_priority() != Connection::kNotEvictable)
+    if (connection.is_health_probe_only() == health_probe_only && connection.eviction_priority() != Connection::kNeverEvictPriority)
       by_network[client_network(connection.remote_address())].push_back(&connection);
   }
   if (by_network.empty()) return false;
@@ -161,8 +161,8 @@ bool ConnectionManager::evict(bool probe_only) {
   return true;
 }
 
-bool ConnectionManager::is_probe(std::string_view path) const {
-  return std::ranges::find(options_.probe_paths, path) != options_.probe_paths.end();
+bool ConnectionManager::is_health_probe_path(std::string_view path) const {
+  return std::ranges::find(options_.health_probe_paths, path) != options_.health_probe_paths.end();
 }
 
 void ConnectionManager::CompletionHandler::operator()(const std::exception_ptr& exception) const {
@@ -174,19 +174,19 @@ void ConnectionManager::CompletionHandler::operator()(const std::exception_ptr& 
 }
 
 void ConnectionManager::remove(std::list<Connection>::iterator connection) {
-  if (connection->is_probe_only()) {
+  if (connection->is_health_probe_only()) {
     --g_probe_connections;
   } else {
-    usage_.connections.fetch_sub(1, std::memory_order_relaxed);
+    usage_.connection_count.fetch_sub(1, std::memory_order_relaxed);
   }
   connections_.erase(connection);
-  if (is_empty()) drained_.cancel();
+  if (is_empty()) drain_timer_.cancel();
 }
 
 std::string ConnectionManager::next_request_id() {
   constexpr std::string_view kDigits = "0123456789abcdefghjkmnpqrstvwxyz";
-  std::string id = id_prefix_;  // fits the small-string buffer
-  std::uint64_t rest = id_count_++;
+  std::string id = request_id_prefix_;  // fits the small-string buffer
+  std::uint64_t rest = request_id_counter_++;
   for (int i = 0; i < 7; ++i, rest >>= 5)
     id += kDigits[rest & 31];
   return id;
@@ -198,27 +198,27 @@ void ConnectionManager::log_untrusted_proxy(std::string_view address) {
             {{"address", address}});
 }
 
-void ConnectionManager::log_ignored_client_address(std::string_view proxy) {
+void ConnectionManager::log_ignored_client_address(std::string_view proxy_address) {
   if (!ignored_address_log_limiter_.should_log(now())) return;
   kLog.warn(
       "a proxy names its clients, but is not in server.trusted_proxies; so they all have its address for gray "
       "releases, "
       "limits and the audit log",
-      {{"address", proxy}});
+      {{"address", proxy_address}});
 }
 
-void ConnectionManager::update_date() {
-  date_ = format_http_date(std::chrono::floor<std::chrono::seconds>(clock_.wall_time()));
+void ConnectionManager::update_date_header() {
+  date_header_ = format_http_date(std::chrono::floor<std::chrono::seconds>(clock_.wall_time()));
 }
 
-Task<> ConnectionManager::run_sweeps() {
+Task<> ConnectionManager::run_timeout_sweeps() {
   asio::steady_timer timer(context_);
   for (;;) {
     timer.expires_after(sweep_interval_);
     boost::system::error_code error;
     co_await timer.async_wait(asio::redirect_error(asio::use_awaitable, error));
     if (error) co_return;
-    update_date();
+    update_date_header();
     const SteadyTime now = clock_.now();
     for (auto it = connections_.begin(); it != connections_.end();)
       (it++)->check_deadline(now);
@@ -230,16 +230,16 @@ void ConnectionManager::watch_for_disconnect(Connection& connection) {
   const int descriptor = connection.fd();
   if (descriptor < 0 || connection.watched_fd >= 0) return;
   const auto index = static_cast<std::size_t>(descriptor);
-  if (index >= watched_.size()) watched_.resize(index + 1);
-  watched_[index] = &connection;
+  if (index >= watched_by_fd_.size()) watched_by_fd_.resize(index + 1);
+  watched_by_fd_[index] = &connection;
   connection.watched_fd = descriptor;
   disconnect_watcher_.watch(descriptor);
 }
 
 Task<> ConnectionManager::run_disconnect_watcher() {
   return disconnect_watcher_.run([this](int descriptor) {
-    Connection* const connection = watched_[static_cast<std::size_t>(descriptor)];
-    if (connection == nullptr || !connection->is_waiting()) return;
+    Connection* const connection = watched_by_fd_[static_cast<std::size_t>(descriptor)];
+    if (connection == nullptr || !connection->is_long_polling()) return;
     pollfd socket{.fd = connection->fd(), .events = POLLRDHUP, .revents = 0};
     if (::poll(&socket, 1, 0) > 0) connection->abort();
   });
@@ -251,7 +251,7 @@ void ConnectionManager::abort_disconnected_clients() {
   for (auto it = connections_.begin(); it != connections_.end();) {
     nfds_t count = 0;
     for (; it != connections_.end() && count < sockets.size(); ++it) {
-      if (!it->check_long_running()) continue;
+      if (!it->detect_long_running_handler()) continue;
       sockets[count] = {.fd = it->fd(), .events = POLLRDHUP, .revents = 0};
       waiting[count++] = &*it;
     }
@@ -264,9 +264,9 @@ void ConnectionManager::abort_disconnected_clients() {
 
 Task<> ConnectionManager::wait_until_empty(SteadyTime deadline) {
   for (SteadyTime now = clock_.now(); !is_empty() && now < deadline; now = clock_.now()) {
-    drained_.expires_after(deadline - now);
+    drain_timer_.expires_after(deadline - now);
     boost::system::error_code ignored;
-    co_await drained_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
+    co_await drain_timer_.async_wait(asio::redirect_error(asio::use_awaitable, ignored));
   }
 }
 

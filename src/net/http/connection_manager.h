@@ -25,7 +25,7 @@ namespace cc::http {
 
 class ConnectionManager {
  public:
-  static constexpr std::size_t kReadSize = 16u << 10;
+  static constexpr std::size_t kReadBufferBytes = 16u << 10;
 
   ConnectionManager(asio::io_context& context, Server::Options options, const Router& router, ResourceUsage& usage,
                     const Clock& clock);
@@ -38,45 +38,45 @@ class ConnectionManager {
   // monitoring does not consider the node dead; other requests get 503.
   void add(Socket socket, std::string remote_address);
 
-  Task<> run_sweeps();       // runs until it is cancelled
+  Task<> run_timeout_sweeps();       // runs until it is cancelled
   Task<> run_disconnect_watcher();  // likewise
   void set_router(const Router& router) { router_ = &router; }
   // See Server.
-  void set_background_managers(ConnectionManager& background, ConnectionManager& read_background) {
-    background_ = &background;
-    read_background_ = &read_background;
+  void set_background_managers(ConnectionManager& general_manager, ConnectionManager& read_manager) {
+    background_manager_ = &general_manager;
+    background_read_manager_ = &read_manager;
   }
   void disable_keep_alive() { keep_alive_disabled_ = true; }
   Task<> stop(SteadyTime deadline);
-  std::size_t size() const { return connections_.size(); }
+  std::size_t connection_count() const { return connections_.size(); }
 
   // For connections.
   const Server::Options& options() const { return options_; }
-  const Limits& limits() const { return options_.limits; }
+  const ServerLimits& limits() const { return options_.limits; }
   const Router& router() const { return *router_; }
   void watch_for_disconnect(Connection& connection);  // until it leaves this manager
-  bool is_probe(std::string_view path) const;
+  bool is_health_probe_path(std::string_view path) const;
   bool is_stopping() const { return stopping_; }
   bool is_trusted_proxy(std::string_view address) const { return options_.is_trusted_proxy && options_.is_trusted_proxy(address); }
   void log_untrusted_proxy(std::string_view address);       // logs, at a limited rate, that a proxy is not trusted
-  void log_ignored_client_address(std::string_view proxy);  // likewise
+  void log_ignored_client_address(std::string_view proxy_address);  // likewise
   bool is_keep_alive_disabled() const { return keep_alive_disabled_ || stopping_; }
-  std::string_view date() const { return date_; }
+  std::string_view date_header() const { return date_header_; }
   std::string next_request_id();
   SteadyTime now() const { return clock_.now(); }
-  ResourceUsage& usage() { return usage_; }
+  ResourceUsage& resource_usage() { return usage_; }
   // Scratch buffers: do not use them across a wait.
-  std::array<char, kReadSize>& read_buffer() { return read_buffer_; }
-  std::string& head_buffer() { return head_buffer_; }
-  bool has_background() const { return background_ != nullptr && !stopping_; }
+  std::array<char, kReadBufferBytes>& read_buffer() { return read_buffer_; }
+  std::string& response_head_buffer() { return response_head_buffer_; }
+  bool can_offload() const { return background_manager_ != nullptr && !stopping_; }
   TimeSliceLimiter& write_limiter() { return write_limiter_; }   // for their bodies and handlers: reads take no turns
-  Task<> compress(const Request& request, Response& response);  // requires: is_compressible(response)
+  Task<> compress_response(const Request& request, Response& response);  // requires: is_compressible(response)
 
  private:
   // Completion handler of a connection's coroutine. It needs less memory than a lambda with bind_cancellation_slot().
   struct CompletionHandler {
     using cancellation_slot_type = asio::cancellation_slot;
-    cancellation_slot_type get_cancellation_slot() const noexcept { return connection->signal().slot(); }
+    cancellation_slot_type get_cancellation_slot() const noexcept { return connection->cancel_signal().slot(); }
     void operator()(const std::exception_ptr& exception) const;
 
     ConnectionManager& manager;
@@ -86,13 +86,13 @@ class ConnectionManager {
   void serve(std::list<Connection>::iterator connection, Task<> task);
   void on_connection_done(std::list<Connection>::iterator connection);
   void hand_off(std::list<Connection>::iterator connection, ConnectionManager& target);
-  void adopt(std::list<Connection> node);
+  void adopt(std::list<Connection> list_node);
   void remove(std::list<Connection>::iterator connection);
   bool is_empty() const { return connections_.empty() && offloaded_count_ == 0; }
   Task<> wait_until_empty(SteadyTime deadline);
-  void update_date();
+  void update_date_header();
   void abort_disconnected_clients();
-  bool evict(bool probe_only);
+  bool try_evict_connection(bool health_probe_only);
 
   asio::io_context& context_;
   Server::Options options_;
@@ -102,18 +102,18 @@ class ConnectionManager {
   const std::chrono::milliseconds sweep_interval_;
   TimeSliceLimiter write_limiter_{context_, clock_, std::chrono::microseconds(300)};
   std::list<Connection> connections_;
-  ConnectionManager* background_ = nullptr;
-  ConnectionManager* read_background_ = nullptr;  // null if background_ is
+  ConnectionManager* background_manager_ = nullptr;
+  ConnectionManager* background_read_manager_ = nullptr;  // null if background_manager_ is
   std::size_t offloaded_count_ = 0;           // connections of this manager that are there, or on their way
-  asio::steady_timer drained_;                // cancelled when a connection ends while stop() waits
-  std::string id_prefix_;
-  std::uint64_t id_count_ = 0;
+  asio::steady_timer drain_timer_;                // cancelled when a connection ends while stop() waits
+  std::string request_id_prefix_;
+  std::uint64_t request_id_counter_ = 0;
   bool keep_alive_disabled_ = false, stopping_ = false, aborted_ = false;
   LogRateLimiter untrusted_proxy_log_limiter_, ignored_address_log_limiter_;
   DisconnectWatcher disconnect_watcher_{context_};
-  std::vector<Connection*> watched_;  // by their descriptors; null: none
-  std::string date_, head_buffer_;
-  std::array<char, kReadSize> read_buffer_;
+  std::vector<Connection*> watched_by_fd_;  // by their descriptors; null: none
+  std::string date_header_, response_head_buffer_;
+  std::array<char, kReadBufferBytes> read_buffer_;
 };
 
 }  // namespace cc::http

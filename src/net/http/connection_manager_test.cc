@@ -20,12 +20,12 @@ constexpr std::size_t kLarge = 32u << 20;  // more than the kernel buffers
 
 struct HttpConnectionLimit : ServerTest {
   HttpConnectionLimit() {
-    options.probe_paths = {"/livez"};
-    options.compress = false;
+    options.health_probe_paths = {"/livez"};
+    options.compression_enabled = false;
     add_route(Method::get, "/hello", [](Request&) { return Response::text(200, "hello"); });
     add_route(Method::get, "/livez", [](Request&) { return Response::text(200, "ok"); });
     add_route(Method::get, "/own", [](Request&) { return Response::text(200, std::string(kLarge, 'x')); });
-    add_route(Method::get, "/shared", [this](Request&) { return Response(200).shared_body(shared, *shared); });
+    add_route(Method::get, "/shared", [this](Request&) { return Response(200).set_shared_body(shared, *shared); });
     router.add(Method::get, "/waits", [this](Request&) -> Task<Response> {
       ++waiting;
       boost::system::error_code ignored;
@@ -57,7 +57,7 @@ TEST_F(HttpConnectionLimit, ClosesTheLongestIdleConnectionForANewOne) {
   let_in(third);
   EXPECT_TRUE(first.is_at_eof());
   EXPECT_EQ(second.round_trip(kHello).status, 200U);
-  EXPECT_EQ(usage.connections, 2U);
+  EXPECT_EQ(usage.connection_count, 2U);
 }
 
 TEST_F(HttpConnectionLimit, ClosesConnectionsOfTheAddressWithTheMost) {
@@ -155,9 +155,9 @@ TEST_F(HttpConnectionLimit, CreatesPiecesOnlyAsFastAsTheClientReceives) {
   std::atomic<int> created = 0;
   router.add(Method::get, "/pieces", [&](Request& request) -> Task<Response> {
     EXPECT_TRUE(request.reserve_response_memory(2 * Chunk::kTargetBytes));
-    auto response = co_await stream_chunks(Response(200), [&] {
+    auto response = co_await make_chunked_response(Response(200), [&] {
       ++created;
-      return make_ready_chunk(Chunk{.bytes = std::string(Chunk::kTargetBytes, 'x'), .last = created == kChunks});
+      return make_ready_chunk(Chunk{.bytes = std::string(Chunk::kTargetBytes, 'x'), .is_last = created == kChunks});
     });
     co_return *std::move(response);
   });
@@ -179,7 +179,7 @@ TEST_F(HttpConnectionLimit, CreatesPiecesOnlyAsFastAsTheClientReceives) {
 TEST_F(HttpConnectionLimit, DoesNotCompleteAnInterruptedResponse) {
   bool first = true;
   router.add(Method::get, "/pieces", [&](Request&) -> Task<Response> {
-    auto response = co_await stream_chunks(Response(200), [&]() -> Task<Result<Chunk>> {
+    auto response = co_await make_chunked_response(Response(200), [&]() -> Task<Result<Chunk>> {
       if (std::exchange(first, false)) return make_ready_chunk(Chunk{.bytes = "some"});
       return make_ready_chunk(fail(Code::internal, "as the test wants"));
     });

@@ -25,23 +25,23 @@ constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 // The start of a request. Does not read from the socket: usually there is nothing yet, and otherwise the wait ends
 // immediately.
 Connection::ReceiveResult Connection::start_receive() {
-  const bool pending = pending_offset_ < pending_.size();
+  const bool pending = pending_offset_ < pending_input_.size();
   if (manager_->is_stopping()) {
     // Complete requests are still answered.
     const ReceiveResult received = pending ? receive() : ReceiveResult::closed;
     return received == ReceiveResult::need_more ? ReceiveResult::closed : received;
   }
   if (pending || transport_.has_buffered_input()) return receive();
-  want_ = Transport::Status::want_read;
+  awaited_io_ = Transport::Status::want_read;
   return ReceiveResult::need_more;
 }
 
 // Parses pending bytes first, then reads from the socket. Bytes are stored only when they are not a complete request:
 // the start of one, or what follows it.
 Connection::ReceiveResult Connection::receive() {
-  if (pending_offset_ < pending_.size() && phase_ == Phase::idle) {
+  if (pending_offset_ < pending_input_.size() && phase_ == Phase::idle) {
     std::size_t consumed = 0;
-    const ReceiveResult received = parse(std::string_view(pending_).substr(pending_offset_), consumed);
+    const ReceiveResult received = parse(std::string_view(pending_input_).substr(pending_offset_), consumed);
     pending_offset_ += static_cast<std::uint32_t>(consumed);
     if (received != ReceiveResult::need_more) return received;
   }
@@ -50,47 +50,47 @@ Connection::ReceiveResult Connection::receive() {
     const auto progress = transport_.read(buffer.data(), buffer.size());
     if (progress.status == Transport::Status::closed) return ReceiveResult::closed;
     if (progress.status != Transport::Status::done) {
-      want_ = progress.status;
+      awaited_io_ = progress.status;
       return ReceiveResult::need_more;
     }
-    const std::string_view fresh(buffer.data(), progress.bytes);
+    const std::string_view fresh(buffer.data(), progress.bytes_transferred);
     std::size_t consumed = 0;
     ReceiveResult received{};
-    if (pending_offset_ == pending_.size()) {
+    if (pending_offset_ == pending_input_.size()) {
       received = parse(fresh, consumed);
-      pending_.assign(fresh.substr(consumed));
+      pending_input_.assign(fresh.substr(consumed));
       pending_offset_ = 0;
     } else {
-      pending_.erase(0, pending_offset_);
+      pending_input_.erase(0, pending_offset_);
       pending_offset_ = 0;
-      pending_ += fresh;
-      received = parse(pending_, consumed);
+      pending_input_ += fresh;
+      received = parse(pending_input_, consumed);
       pending_offset_ = static_cast<std::uint32_t>(consumed);
     }
     if (received != ReceiveResult::need_more) return received;
-    if (!transport_.is_tls() && progress.bytes < buffer.size()) {
-      want_ = Transport::Status::want_read;
+    if (!transport_.is_tls() && progress.bytes_transferred < buffer.size()) {
+      awaited_io_ = Transport::Status::want_read;
       return ReceiveResult::need_more;
     }
   }
   // Lets other connections run first. The socket does not become readable for data that TLS has buffered, but is
   // writable immediately.
-  want_ = transport_.has_buffered_input() ? Transport::Status::want_write : Transport::Status::want_read;
+  awaited_io_ = transport_.has_buffered_input() ? Transport::Status::want_write : Transport::Status::want_read;
   return ReceiveResult::need_more;
 }
 
 void Connection::release_buffer() {
-  if (pending_offset_ < pending_.size()) return;
-  std::string().swap(pending_);
+  if (pending_offset_ < pending_input_.size()) return;
+  std::string().swap(pending_input_);
   pending_offset_ = 0;
   pending_reservation_.release();
 }
 
 // Counts the memory of an incomplete header.
 bool Connection::reserve_header_memory() {
-  if (pending_.capacity() <= kUnaccountedHeaderBytes) return true;
-  MemoryBudget& budget = manager_->usage().request_memory;
-  return pending_reservation_.try_grow_to(budget, pending_.capacity(), budget.max_bytes);
+  if (pending_input_.capacity() <= kUnaccountedHeaderBytes) return true;
+  MemoryBudget& budget = manager_->resource_usage().request_memory;
+  return pending_reservation_.try_grow_to(budget, pending_input_.capacity(), budget.max_bytes);
 }
 
 Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t& consumed) {
@@ -103,42 +103,42 @@ Connection::ReceiveResult Connection::parse(std::string_view input, std::size_t&
     header_scanner_ = {};
   }
   const std::string_view rest = input.substr(consumed);
-  auto header = header_scanner_.find_end(rest, manager_->limits());
+  auto header = header_scanner_.find_header_end(rest, manager_->limits());
   if (!header) return reject_request_line(rest, std::move(header).error());
   if (*header == 0) {
     if (phase_ == Phase::idle) enter_phase(Phase::header);
     return ReceiveResult::need_more;
   }
   request_ = std::make_unique<Request>();
-  request_->usage = &manager_->usage();
+  request_->resource_usage = &manager_->resource_usage();
   RequestParser parser(*request_, manager_->limits());
   const bool parsed = parser.parse_header(rest.substr(0, *header));
   consumed += *header;
-  http11_ = parser.is_http11();
+  is_http11_ = parser.is_http11();
   accepted_encodings_ = parser.accepted_encodings();
   if (!parsed) return reject_request_line(rest, *parser.rejection());
   if (request_->request_id.empty()) request_->request_id = manager_->next_request_id();
   request_->remote_address = remote_address_;
   request_->transport = &transport_;
-  request_->wait_observer_ = this;
-  request_->from_trusted_proxy = trusted_;
+  request_->long_poll_observer_ = this;
+  request_->from_trusted_proxy = from_trusted_proxy_;
   request_->has_proxy_header = has_proxy_header_;
   if (const ExternalUrl& url = owner_.options().external_url; !url.origin.empty()) {
-    request_->configured_url = &url;
+    request_->configured_external_url = &url;
     strip_path_prefix(request_->target, url.path);
   }
-  if (std::exchange(is_first_request_, false) && !trusted_ && !has_proxy_header_ && has_forwarded_header(*request_))
+  if (std::exchange(is_first_request_, false) && !from_trusted_proxy_ && !has_proxy_header_ && has_forwarded_header(*request_))
     manager_->log_ignored_client_address(remote_address_);
-  if (trusted_) {
+  if (from_trusted_proxy_) {
     auto client = resolve_client_ip(remote_address_, *request_, manager_->options().is_trusted_proxy);
     if (!client) return reject(std::move(client).error());
     request_->remote_address = *std::move(client);
   }
-  if (probe_only_) {
+  if (health_probe_only_) {
     request_->keep_alive = false;
-    if (!manager_->is_probe(request_->path())) return reject({503, errors::ConnectionLimitReached{}});
+    if (!manager_->is_health_probe_path(request_->path())) return reject({503, errors::ConnectionLimitReached{}});
   }
-  if (parser.done()) return ReceiveResult::request;
+  if (parser.is_complete()) return ReceiveResult::complete;
 
   parser_ = std::make_unique<RequestParser>(std::move(parser));
   enter_phase(Phase::body);
@@ -164,9 +164,9 @@ bool Connection::reserve_body_memory() {
     admitted_ = true;
   }
   // A part of the budget is reserved for small bodies, so that a few slow uploads do not block other publishes.
-  MemoryBudget& budget = manager_->usage().request_memory;
+  MemoryBudget& budget = manager_->resource_usage().request_memory;
   if (request_->body_reservation.try_grow_to(budget, size + (header > kUnaccountedHeaderBytes ? header : 0),
-                                large ? budget.large_transfer_limit() : budget.max_bytes))
+                                large ? budget.large_transfer_limit_bytes() : budget.max_bytes))
     return true;
   reject({503, errors::NoMemoryForRequests{}});
   return false;
@@ -179,19 +179,19 @@ Connection::ReceiveResult Connection::send_continue() {
     return finish_parsing();
   }
   if (!reserve_body_memory()) return ReceiveResult::rejected;
-  return transport_.write(kContinue, {}).bytes == kContinue.size() ? ReceiveResult::need_more : ReceiveResult::closed;
+  return transport_.write(kContinue, {}).bytes_transferred == kContinue.size() ? ReceiveResult::need_more : ReceiveResult::closed;
 }
 
 Connection::ReceiveResult Connection::parse_body(std::string_view input, std::size_t& consumed) {
   consumed += parser_->parse_body(input.substr(consumed));
   if (parser_->rejection()) return reject(*parser_->rejection());
   if (!reserve_body_memory()) return ReceiveResult::rejected;
-  return parser_->done() ? finish_parsing() : ReceiveResult::need_more;
+  return parser_->is_complete() ? finish_parsing() : ReceiveResult::need_more;
 }
 
 Connection::ReceiveResult Connection::finish_parsing() {
   parser_.reset();
-  return ReceiveResult::request;
+  return ReceiveResult::complete;
 }
 
 Connection::ReceiveResult Connection::reject(RequestError rejection) {
@@ -202,7 +202,7 @@ Connection::ReceiveResult Connection::reject(RequestError rejection) {
 
 // An invalid request may be the PROXY header of a proxy that is not trusted.
 Connection::ReceiveResult Connection::reject_request_line(std::string_view line, RequestError rejection) {
-  if (!trusted_ && is_proxy_header(line)) {
+  if (!from_trusted_proxy_ && is_proxy_header(line)) {
     manager_->log_untrusted_proxy(remote_address_);
     rejection = {400, errors::ProxyNotTrusted{.address = remote_address_}};
   }
@@ -219,7 +219,7 @@ Connection::ReceiveResult Connection::handle_wait_error() {
 // Closing a socket with unread bytes resets the connection, and the client may not receive the response. So this closes
 // the sending side only, and reads until the client closes.
 Task<> Connection::linger() {
-  transport_.shut_down();
+  transport_.shutdown();
   enter_phase(Phase::lingering);
   while (!manager_->is_stopping()) {
     ssize_t bytes_read = 1;
@@ -228,7 +228,7 @@ Task<> Connection::linger() {
       bytes_read = ::recv(fd(), buffer.data(), buffer.size(), MSG_DONTWAIT);
     }
     if (bytes_read == 0 || (bytes_read < 0 && errno != EAGAIN && errno != EINTR)) co_return;
-    want_ = Transport::Status::want_read;
+    awaited_io_ = Transport::Status::want_read;
     co_await wait_for_socket();
     if (error_) co_return;
   }

@@ -36,7 +36,7 @@ class ChunkWriter final : public StreamWriter {
     if (connection_.manager_->is_stopping()) co_return fail(errors::HttpServerStopping{});
     if (failed_) co_return fail(errors::ClientDisconnected{});
     if (chunk.empty()) co_return Result<>{};
-    if (connection_.http11_) {
+    if (connection_.is_http11_) {
       chunk.insert(0, fmt::format("{:x}\r\n", chunk.size()));
       chunk += "\r\n";
     }
@@ -55,27 +55,27 @@ class ChunkWriter final : public StreamWriter {
   bool failed_ = false;
 };
 
-const Handler* Connection::route() {
+const Handler* Connection::route_request() {
   if (!offloaded_) started_at_ = manager_->now();
   release_buffer();
   enter_phase(Phase::handling, started_at_);
-  if (manager_->options().compress) request_->preferred_encoding = accepted_encodings_.preferred();
+  if (manager_->options().compression_enabled) request_->preferred_encoding = accepted_encodings_.preferred();
   const Router::Match match = manager_->router().match(*request_);
   if (match.handler != nullptr) {
-    if (!offloaded_ && manager_->options().on_probe && manager_->is_probe(match.pattern)) manager_->options().on_probe(*request_);
-    if (offloaded_ || !manager_->has_background()) return match.handler;
-    bounded_read_ = match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
+    if (!offloaded_ && manager_->options().on_health_probe && manager_->is_health_probe_path(match.pattern)) manager_->options().on_health_probe(*request_);
+    if (offloaded_ || !manager_->can_offload()) return match.handler;
+    bounded_cost_read_ = match.cost == HandlerCost::bounded && request_->method != Method::put;  // long polls can be POST
     offloaded_ = match.cost == HandlerCost::unbounded || request_->target.size() + request_->body.size() > Server::kSmallRequestBytes;
     if (offloaded_) return nullptr;
-    request_->deferral_ = Request::Deferral::possible;
+    request_->deferral_ = Request::DeferralState::allowed;
     return match.handler;
   }
 
   const std::string& id = request_->request_id;
   if (match.status == 405 && request_->method == Method::options) {
-    respond(Response(204).header("Allow", match.allowed_methods));
+    respond(Response(204).add_header("Allow", match.allowed_methods));
   } else if (match.status == 405) {
-    respond(error_response(405, errors::MethodNotAllowed{.methods = match.allowed_methods}, id).header("Allow", match.allowed_methods));
+    respond(error_response(405, errors::MethodNotAllowed{.methods = match.allowed_methods}, id).add_header("Allow", match.allowed_methods));
   } else if (match.status == 400) {
     respond(error_response(400, match.error, id));
   } else {
@@ -87,7 +87,7 @@ const Handler* Connection::route() {
 void Connection::respond_internal_error(std::string_view reason) {
   if (aborted_) return;
   kLog.error("exception in a handler",
-             {{"route", request_->route}, {"request_id", request_->request_id}, {"reason", reason}});
+             {{"route", request_->route_pattern}, {"request_id", request_->request_id}, {"reason", reason}});
   respond(error_response(500, errors::RequestFailedInternally{}, request_->request_id));
 }
 
@@ -102,19 +102,19 @@ void Connection::send_rejection() {
 // Reserves memory for a response. Small responses count only when the client receives them slowly.
 bool Connection::reserve_response_memory(const Response& response) {
   MemoryReservation& reservation = request_->response_reservation;
-  if (response.stream() || (reservation.bytes() == 0 && response.bytes().size() <= kSmallResponseBytes)) return true;
-  const std::uint64_t owned = response.owned_bytes();
+  if (response.body_producer() || (reservation.bytes() == 0 && response.body().size() <= kSmallResponseBytes)) return true;
+  const std::uint64_t owned = response.owned_body_size();
   reservation.shrink_to(owned);
-  MemoryBudget& budget = manager_->usage().response_memory;
-  return reservation.try_grow_to(budget, owned, budget.large_transfer_limit());
+  MemoryBudget& budget = manager_->resource_usage().response_memory;
+  return reservation.try_grow_to(budget, owned, budget.large_transfer_limit_bytes());
 }
 
 // A body that was shared when the response began may now belong to this connection only: the config was replaced, or a
 // cache has dropped it.
 bool Connection::has_response_memory() {
   if (phase_ != Phase::sending || !pending_response_) return true;
-  MemoryBudget& budget = manager_->usage().response_memory;
-  return request_->response_reservation.try_grow_to(budget, pending_response_->response.owned_bytes(), budget.max_bytes);
+  MemoryBudget& budget = manager_->resource_usage().response_memory;
+  return request_->response_reservation.try_grow_to(budget, pending_response_->response.owned_body_size(), budget.max_bytes);
 }
 
 // Writes as much as the socket accepts; the rest is kept in pending_response_.
@@ -125,32 +125,32 @@ void Connection::respond(Response response) {
     request_->response_reservation.release();
     response = error_response(503, errors::NoMemoryForResponses{}, request_->request_id);
   }
-  const bool is_streaming = response.stream() && request_->method != Method::head && !has_no_body(response.status);
-  keep_alive_ = request_->keep_alive && !manager_->is_keep_alive_disabled() && (http11_ || !response.stream());
-  status_ = static_cast<unsigned short>(response.status);
+  const bool is_streaming = response.body_producer() && request_->method != Method::head && !is_bodyless_status(response.status);
+  keep_alive_ = request_->keep_alive && !manager_->is_keep_alive_disabled() && (is_http11_ || !response.body_producer());
+  response_status_ = static_cast<unsigned short>(response.status);
 
-  std::string& head = manager_->head_buffer();
+  std::string& head = manager_->response_head_buffer();
   head.clear();
-  append_head(head, response,
+  append_response_head(head, response,
               {.request_id = request_->request_id,
-               .date = manager_->date(),
+               .date = manager_->date_header(),
                .connection = !keep_alive_    ? ConnectionHeader::close
-                              : http11_ ? ConnectionHeader::omitted
+                              : is_http11_ ? ConnectionHeader::omitted
                                         : ConnectionHeader::keep_alive,
-               .chunked = response.stream() && http11_ && !has_no_body(response.status),
-               .close_delimited = response.stream() && !http11_});
-  const bool with_body = request_->method != Method::head && !has_no_body(response.status) && !is_streaming;
-  const std::string_view body = with_body ? response.bytes() : std::string_view{};
+               .chunked = response.body_producer() && is_http11_ && !is_bodyless_status(response.status),
+               .close_delimited = response.body_producer() && !is_http11_});
+  const bool with_body = request_->method != Method::head && !is_bodyless_status(response.status) && !is_streaming;
+  const std::string_view body = with_body ? response.body() : std::string_view{};
   const auto progress = transport_.write(head, body.substr(0, kMaxWriteBytes));
   if (progress.status == Transport::Status::closed) {
     aborted_ = true;
-  } else if (is_streaming || progress.bytes < head.size() + body.size()) {
+  } else if (is_streaming || progress.bytes_transferred < head.size() + body.size()) {
     pending_response_ = std::make_unique<PendingResponse>();
     pending_response_->response = std::move(response);
-    pending_response_->head = head.substr(std::min(progress.bytes, head.size()));
+    pending_response_->head = head.substr(std::min(progress.bytes_transferred, head.size()));
     if (with_body) {
-      pending_response_->body = pending_response_->response.bytes();
-      pending_response_->body.remove_prefix(progress.bytes - (head.size() - pending_response_->head.size()));
+      pending_response_->body = pending_response_->response.body();
+      pending_response_->body.remove_prefix(progress.bytes_transferred - (head.size() - pending_response_->head.size()));
     }
   }
 }
@@ -160,7 +160,7 @@ Task<> Connection::finish_response() {
   WriteBudget write_budget = make_write_budget();
   if (!co_await write_all(std::move(pending_response_->head), pending_response_->body, write_budget)) {
     aborted_ = true;
-  } else if (pending_response_->response.stream() && request_->method != Method::head) {
+  } else if (pending_response_->response.body_producer() && request_->method != Method::head) {
     co_await send_stream(pending_response_->response);
   }
   pending_response_.reset();
@@ -170,15 +170,15 @@ Task<> Connection::send_stream(const Response& response) {
   enter_phase(Phase::handling);
   ChunkWriter writer(*this);
   try {
-    co_await response.stream()(writer);
+    co_await response.body_producer()(writer);
   } catch (const std::exception& e) {
-    if (!aborted_) kLog.error("exception in a stream", {{"route", request_->route}, {"reason", e.what()}});
+    if (!aborted_) kLog.error("exception in a stream", {{"route", request_->route_pattern}, {"reason", e.what()}});
     aborted_ = true;  // without the last chunk, so that the client notices the error
     co_return;
   }
   if (aborted_) co_return;
   WriteBudget write_budget = make_write_budget();
-  aborted_ = writer.has_failed() || (http11_ && !co_await write_all(std::string(kLastChunk), {}, write_budget));
+  aborted_ = writer.has_failed() || (is_http11_ && !co_await write_all(std::string(kLastChunk), {}, write_budget));
 }
 
 Connection::WriteBudget Connection::make_write_budget() const {
@@ -193,10 +193,10 @@ Task<Result<>> Connection::write_all(std::string head, std::string_view body, Wr
   std::string_view first = head;
   for (;;) {
     const auto progress = transport_.write(first, body.substr(0, kMaxWriteBytes));
-    const std::size_t head_bytes = std::min(progress.bytes, first.size());
+    const std::size_t head_bytes = std::min(progress.bytes_transferred, first.size());
     first.remove_prefix(head_bytes);
-    body.remove_prefix(progress.bytes - head_bytes);
-    write_budget.bytes_written += progress.bytes;
+    body.remove_prefix(progress.bytes_transferred - head_bytes);
+    write_budget.bytes_written += progress.bytes_transferred;
     if (write_budget.bytes_written >= kWriteProgressBytes) {
       write_budget = this->make_write_budget();
       started_at = manager_->now();
@@ -208,10 +208,10 @@ Task<Result<>> Connection::write_all(std::string head, std::string_view body, Wr
       co_return Result<>{};
     }
     if (progress.status == Transport::Status::closed) co_return fail(errors::ClientDisconnected{});
-    MemoryBudget& budget = manager_->usage().response_memory;
-    const std::uint64_t held = head.capacity() + (body.empty() ? 0 : pending_response_->response.owned_bytes());
+    MemoryBudget& budget = manager_->resource_usage().response_memory;
+    const std::uint64_t held = head.capacity() + (body.empty() ? 0 : pending_response_->response.owned_body_size());
     if (!request_->response_reservation.try_grow_to(budget, held, budget.max_bytes)) co_return fail(errors::NoMemoryForResponses{});
-    want_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
+    awaited_io_ = progress.status == Transport::Status::done ? Transport::Status::want_write : progress.status;
     co_await wait_for_socket();
     if (error_) {
       co_return expired_ ? fail(errors::ClientReceivesTooSlowly{}) : fail(errors::ClientDisconnected{});

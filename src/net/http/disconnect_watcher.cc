@@ -18,14 +18,14 @@ DisconnectWatcher::DisconnectWatcher(asio::io_context& context) : epoll_(context
   if (error) ::close(descriptor);
 }
 
-void DisconnectWatcher::watch(int socket) {
+void DisconnectWatcher::watch(int socket_fd) {
   epoll_event event{};
   event.events = EPOLLRDHUP | EPOLLONESHOT;
-  event.data.fd = socket;
-  if (epoll_.is_open()) ::epoll_ctl(epoll_.native_handle(), EPOLL_CTL_ADD, socket, &event);
+  event.data.fd = socket_fd;
+  if (epoll_.is_open()) ::epoll_ctl(epoll_.native_handle(), EPOLL_CTL_ADD, socket_fd, &event);
 }
 
-Task<> DisconnectWatcher::run(std::function<void(int socket)> on_disconnect) {
+Task<> DisconnectWatcher::run(std::function<void(int socket_fd)> on_disconnect) {
   std::array<epoll_event, 64> events{};
   while (epoll_.is_open()) {
     boost::system::error_code error;

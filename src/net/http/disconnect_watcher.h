@@ -17,9 +17,9 @@ class DisconnectWatcher {
   explicit DisconnectWatcher(asio::io_context& context);
 
   // The socket is reported once at most. Closing it ends the watch.
-  void watch(int socket);
+  void watch(int socket_fd);
   // Runs until it is cancelled. The descriptor that `on_disconnect` gets may belong to a newer socket by then.
-  Task<> run(std::function<void(int socket)> on_disconnect);
+  Task<> run(std::function<void(int socket_fd)> on_disconnect);
 
  private:
   asio::posix::stream_descriptor epoll_;

@@ -354,7 +354,7 @@ TEST_F(HttpLimits, HandlesClientsThatDisconnectAtAnyByte) {
   for (std::size_t size = 0; size <= whole.size(); ++size) {
     RawClient client(port());
     client.send(std::string_view(whole).substr(0, size));
-    if (size % 2 == 0) client.reset();
+    if (size % 2 == 0) client.close_with_reset();
   }
   {
     RawClient client(port());  // accepted after all the others

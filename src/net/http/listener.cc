@@ -135,7 +135,7 @@ Task<> Listener::run_accept_loop(AcceptCallback on_accepted) {
     if (!error) {
       on_accepted(std::move(socket), format_ip(peer.address()));
       drain_backlog();
-      if (!queue_.empty()) co_await dispatch_pending(on_accepted);
+      if (!pending_connections_.empty()) co_await dispatch_pending(on_accepted);
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
@@ -153,24 +153,24 @@ Task<> Listener::run_accept_loop(AcceptCallback on_accepted) {
 
 // Stays well below the limit of connections: near it, the servers decide about each new one.
 void Listener::drain_backlog() {
-  while (usage_.connections.load(std::memory_order_relaxed) < usage_.max_connections / 4 * 3) {
+  while (usage_.connection_count.load(std::memory_order_relaxed) < usage_.max_connections / 4 * 3) {
     Socket socket(io_);
     tcp::endpoint peer;
     boost::system::error_code error;
     acceptor_.accept(socket, peer, error);
     if (error) return;  // usually the backlog is empty; accept() reports other errors
-    queue_.push_back({.socket = std::move(socket), .remote_address = format_ip(peer.address())});
-    usage_.connections.fetch_add(1, std::memory_order_relaxed);
+    pending_connections_.push_back({.socket = std::move(socket), .remote_address = format_ip(peer.address())});
+    usage_.connection_count.fetch_add(1, std::memory_order_relaxed);
   }
 }
 
 Task<> Listener::dispatch_pending(const AcceptCallback& on_accepted) {
-  while (!queue_.empty()) {
+  while (!pending_connections_.empty()) {
     co_await asio::post(io_, asio::use_awaitable);
-    for (int count = 0; count < kAcceptBatchSize && !queue_.empty(); ++count) {
-      PendingConnection next = std::move(queue_.front());
-      queue_.pop_front();
-      usage_.connections.fetch_sub(1, std::memory_order_relaxed);
+    for (int count = 0; count < kAcceptBatchSize && !pending_connections_.empty(); ++count) {
+      PendingConnection next = std::move(pending_connections_.front());
+      pending_connections_.pop_front();
+      usage_.connection_count.fetch_sub(1, std::memory_order_relaxed);
       on_accepted(std::move(next.socket), std::move(next.remote_address));
     }
     drain_backlog();
@@ -180,8 +180,8 @@ Task<> Listener::dispatch_pending(const AcceptCallback& on_accepted) {
 void Listener::close() {
   boost::system::error_code ignored;
   acceptor_.close(ignored);
-  usage_.connections.fetch_sub(queue_.size(), std::memory_order_relaxed);
-  queue_.clear();
+  usage_.connection_count.fetch_sub(pending_connections_.size(), std::memory_order_relaxed);
+  pending_connections_.clear();
   if (endpoint_) port_registry().release(*endpoint_);
   endpoint_.reset();
 }

@@ -55,7 +55,7 @@ class Listener {
   asio::basic_socket_acceptor<asio::ip::tcp, asio::io_context::executor_type> acceptor_;
   std::optional<asio::ip::tcp::endpoint> endpoint_;  // set while it listens
   std::uint16_t port_ = 0;
-  std::deque<PendingConnection> queue_;
+  std::deque<PendingConnection> pending_connections_;
 };
 
 }  // namespace cc::http

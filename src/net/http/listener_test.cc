@@ -39,9 +39,9 @@ class ListenerTest : public testing::Test {
 TEST_F(ListenerTest, EmptiesTheBacklogAtOnceAndHandsOverFewAtATimeInOrder) {
   run_until_handed_over(2);
   EXPECT_LT(handed_over.size(), 20U);
-  EXPECT_EQ(usage.connections, kClients - handed_over.size());
+  EXPECT_EQ(usage.connection_count, kClients - handed_over.size());
   run_until_handed_over(kClients);
-  EXPECT_EQ(usage.connections, 0U);
+  EXPECT_EQ(usage.connection_count, 0U);
   for (std::size_t i = 0; i < kClients; ++i)
     EXPECT_EQ(handed_over[i].remote_endpoint(), clients[i].local_endpoint());
 }
@@ -49,7 +49,7 @@ TEST_F(ListenerTest, EmptiesTheBacklogAtOnceAndHandsOverFewAtATimeInOrder) {
 TEST_F(ListenerTest, QueuesLessThanTheLimitOfConnections) {
   usage.max_connections = 40;
   run_until_handed_over(1);
-  EXPECT_EQ(usage.connections, 30U);
+  EXPECT_EQ(usage.connection_count, 30U);
   run_until_handed_over(kClients);
 }
 
@@ -57,7 +57,7 @@ TEST_F(ListenerTest, ReleasesQueuedConnectionsWhenItIsClosed) {
   run_until_handed_over(1);
   listener.close();
   io.run();
-  EXPECT_EQ(usage.connections, 0U);
+  EXPECT_EQ(usage.connection_count, 0U);
   EXPECT_EQ(handed_over.size(), 1U);
 }
 

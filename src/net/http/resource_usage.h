@@ -13,7 +13,7 @@ struct MemoryBudget {
   std::uint64_t max_bytes = 256u << 20;
 
   // The rest is reserved for small requests, so that a few large and slow ones do not block them.
-  std::uint64_t large_transfer_limit() const { return max_bytes / 4 * 3; }
+  std::uint64_t large_transfer_limit_bytes() const { return max_bytes / 4 * 3; }
 };
 
 // The part of a budget that a request uses; its destructor returns it.
@@ -56,7 +56,7 @@ class MemoryReservation {
 };
 
 struct ResourceUsage {
-  std::atomic<std::uint64_t> connections{0};
+  std::atomic<std::uint64_t> connection_count{0};
   std::uint64_t max_connections = 100'000;  // at the limit, see ConnectionManager::add()
   MemoryBudget request_memory;                      // request bodies; beyond it, requests get 503
   MemoryBudget response_memory;  // response bodies that are not shared, until they are sent; beyond it, requests get 503

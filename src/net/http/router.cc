@@ -171,7 +171,7 @@ Router::Match Router::match(Request& request) const {
     request.path_params.push_back(*std::move(decoded));
   }
   if (!request.is_query_valid_utf8()) return reject(errors::RequestQueryNotUtf8{});
-  request.route = match.pattern;
+  request.route_pattern = match.pattern;
   match.handler = &endpoint->handlers[index];
   match.cost = endpoint->costs[index];
   return match;

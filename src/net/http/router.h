@@ -18,7 +18,7 @@
 namespace cc::http {
 
 // Whether the time that a handler needs on its thread has a small limit, about 0.1 ms for a request of up to
-// Server::kSmallRequestBytes. Such a handler gives larger work to workers, or calls Request::try_defer().
+// Server::kSmallRequestBytes. Such a handler gives larger work to workers, or calls Request::try_defer_to_background().
 enum class HandlerCost : unsigned char { unbounded, bounded };
 
 class Router {

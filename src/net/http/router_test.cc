@@ -37,7 +37,7 @@ TEST_F(RouterTest, FindsALiteralPath) {
   EXPECT_EQ(match.status, 200U);
   ASSERT_NE(match.handler, nullptr);
   EXPECT_EQ(match.pattern, "/livez");
-  EXPECT_EQ(request.route, "/livez");
+  EXPECT_EQ(request.route_pattern, "/livez");
 }
 
 TEST_F(RouterTest, IgnoresTheQuery) {

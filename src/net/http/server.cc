@@ -29,7 +29,7 @@ Result<std::unique_ptr<Server>> Server::listen(asio::io_context& context, Option
   return std::unique_ptr<Server>(new Server(std::move(impl)));
 }
 
-std::unique_ptr<Server> Server::create_background(asio::io_context& context, Options options, const Router& router,
+std::unique_ptr<Server> Server::create_background_server(asio::io_context& context, Options options, const Router& router,
                                                ResourceUsage& usage, const Clock& clock) {
   return std::unique_ptr<Server>(new Server(std::make_unique<Impl>(context, std::move(options), router, usage, clock)));
 }
@@ -42,8 +42,8 @@ void Server::set_router(const Router& router) {
   impl_->connections.set_router(router);
 }
 
-void Server::set_background_servers(Server& background, Server& read_background) {
-  impl_->connections.set_background_managers(background.impl_->connections, read_background.impl_->connections);
+void Server::set_background_servers(Server& general_server, Server& read_server) {
+  impl_->connections.set_background_managers(general_server.impl_->connections, read_server.impl_->connections);
 }
 
 void Server::start() {
@@ -53,7 +53,7 @@ void Server::start() {
       connections.add(std::move(socket), std::move(address));
     }));
   }
-  impl_->tasks.spawn("sweep", impl_->connections.run_sweeps());
+  impl_->tasks.spawn("sweep", impl_->connections.run_timeout_sweeps());
   impl_->tasks.spawn("disconnects", impl_->connections.run_disconnect_watcher());
 }
 
@@ -69,7 +69,7 @@ Task<> Server::stop(SteadyTime deadline) {
 }
 
 std::size_t Server::connection_count() const {
-  return impl_->connections.size();
+  return impl_->connections.connection_count();
 }
 
 }  // namespace cc::http

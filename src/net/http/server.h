@@ -6,7 +6,7 @@
 // A request that may need much time must not delay the other connections of the thread. So a server can have a
 // background server on another thread, with the same routes. The connection moves there for one request, and returns
 // after the response. This happens if the route is not Cost::bounded, if the request is larger than kSmallRequestBytes, or
-// if the handler calls Request::try_defer(). The reads among the bounded routes are those of applications: they have a
+// if the handler calls Request::try_defer_to_background(). The reads among the bounded routes are those of applications: they have a
 // second background server, so that they do not wait for other work. That one also compresses large responses.
 #pragma once
 
@@ -31,14 +31,14 @@
 namespace cc::http {
 
 // Time limits are checked every half second at most, so each may last that much longer.
-struct Limits {
+struct ServerLimits {
   std::size_t max_header_bytes = 32u << 10;                 // request line (half of it, otherwise 414) and fields (otherwise 431)
   std::uint64_t max_body_bytes = 8u << 20;                  // maximum size of a body (otherwise 413)
   std::chrono::milliseconds header_timeout{10'000};  // for the header, from the first byte of a request; otherwise 408
   std::chrono::milliseconds body_timeout{30'000};    // to receive a body
   std::chrono::milliseconds write_timeout{30'000};   // to send a response or a piece of a stream; for large ones, each MiB
   std::chrono::milliseconds idle_timeout{300'000};   // between requests, and before the first
-  std::chrono::milliseconds max_wait{300'000};        // of a request that waits for a change, from its arrival
+  std::chrono::milliseconds max_long_poll_timeout{300'000};        // of a request that waits for a change, from its arrival
 };
 
 // Certificate and key for TLS. reload() replaces them for new connections, but keeps the current ones when the new ones
@@ -73,13 +73,13 @@ class Server {
     std::string host = "127.0.0.1";
     std::uint16_t port = 8848;                      // 0: any free port, see port()
     std::string_view port_setting_name = "server.port";  // the setting that error messages name
-    Limits limits;
-    bool compress = true;
+    ServerLimits limits;
+    bool compression_enabled = true;
     // Compresses a response that has Response::content(), so that the result can be kept. Null: as other bodies.
-    std::function<Task<>(const Request&, Response&)> compress_content = {};
+    std::function<Task<>(const Request&, Response&)> release_compressor = {};
     // Gets each response that needs_secret_guard() before it is sent, and may replace it. Such a response is not compressed.
     // Null: it is replaced by status 500.
-    std::function<Task<>(const Request&, Response&)> guard_secrets = {};
+    std::function<Task<>(const Request&, Response&)> secret_guard = {};
     std::shared_ptr<TlsContext> tls;  // null: without TLS
     // Called before a body larger than kSmallBodyBytes is received. An error refuses the request before it reaches its
     // handler.
@@ -87,20 +87,20 @@ class Server {
     ResponseCallback on_response;
     // May add headers to each response with a status of 400 or more.
     std::function<void(Response&)> on_error_response{};
-    std::vector<std::string> probe_paths;  // paths of health checks, which are answered also at the connection limit
+    std::vector<std::string> health_probe_paths;  // paths of health checks, which are answered also at the connection limit
     // Whether the proxy with this address may send the address of its client with the PROXY protocol, X-Forwarded-For
     // or Forwarded. Null: no proxy is trusted.
     std::function<bool(std::string_view address)> is_trusted_proxy = {};
     ExternalUrl external_url{};  // see outer_url(). A request may have its path before the target
-    // Is told of each request for one of `probe_paths`, before its handler.
-    std::function<void(const Request&)> on_probe{};
+    // Is told of each request for one of `health_probe_paths`, before its handler.
+    std::function<void(const Request&)> on_health_probe{};
   };
   // Opens the listening socket; unavailable when the port is in use. `router`, `usage` and `clock` must outlive the
   // server.
   static Result<std::unique_ptr<Server>> listen(asio::io_context& context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
   // A server without a socket: see set_background_servers().
-  static std::unique_ptr<Server> create_background(asio::io_context& context, Options options, const Router& router,
+  static std::unique_ptr<Server> create_background_server(asio::io_context& context, Options options, const Router& router,
                                                 ResourceUsage& usage, const Clock& clock);
   ~Server();  // requires: stopped, or the io_context no longer runs
 
@@ -108,7 +108,7 @@ class Server {
   // Replaces the router, which must outlive the server, as must the previous one. On the I/O thread, or before it runs.
   void set_router(const Router& router);
   // Before the threads run. Several servers can share them. Their threads must run until this server has stopped.
-  void set_background_servers(Server& background, Server& read_background);
+  void set_background_servers(Server& general_server, Server& read_server);
   void start();  // starts accepting; on the I/O thread, or before it runs
 
   // On the I/O thread. From now on each connection is closed after its next response, with Connection: close. Before a

@@ -42,10 +42,10 @@ struct HttpServer : ServerTest {
                                              request.remote_address, request.request_id));
     });
     add_route(Method::delete_, "/nothing", [](Request&) { return Response(204); });
-    add_route(Method::get, "/unchanged", [](Request&) { return Response(304).header("ETag", "\"1\"").body("never sent"); });
+    add_route(Method::get, "/unchanged", [](Request&) { return Response(304).add_header("ETag", "\"1\"").set_body("never sent"); });
     add_route(Method::get, "/throws", [](Request&) -> Response { throw std::runtime_error("as the test wants"); });
     add_route(Method::get, "/large", [](Request&) { return Response::text(200, std::string(8u << 20, 'x')); });
-    options.compress = false;
+    options.compression_enabled = false;
   }
 };
 

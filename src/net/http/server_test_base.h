@@ -68,7 +68,7 @@ class RawClient {
   RawClient(const RawClient&) = delete;
   RawClient& operator=(const RawClient&) = delete;
 
-  bool connected() const { return connected_; }
+  bool is_connected() const { return connected_; }
   int socket() const { return socket_; }
 
   bool send(std::string_view bytes) {
@@ -88,7 +88,7 @@ class RawClient {
     if (socket_ >= 0) ::close(socket_);
     socket_ = -1;
   }
-  void reset() {
+  void close_with_reset() {
     const linger hard{.l_onoff = 1, .l_linger = 0};
     ::setsockopt(socket_, SOL_SOCKET, SO_LINGER, &hard, sizeof hard);
     close();
@@ -170,7 +170,7 @@ struct ServerTest : ::testing::Test {
   ~ServerTest() override {
     clock.advance(std::chrono::hours(24));  // ends a stop that was started by a failing test
     stop(std::chrono::seconds(0));
-    work.reset();
+    work_guard.reset();
     if (thread.joinable()) thread.join();
   }
 
@@ -196,8 +196,8 @@ struct ServerTest : ::testing::Test {
                io, [this]() -> Task<std::size_t> { co_return server->connection_count(); }, asio::use_future)
         .get();
   }
-  void wait_for_connections(std::size_t expected) {
-    wait_until([&] { return connection_count() == expected; });
+  void wait_for_connections(std::size_t expected_count) {
+    wait_until([&] { return connection_count() == expected_count; });
   }
   // Advances the clock, and returns when a sweep has then checked all connections. requires: body_time <= `duration`
   void advance_and_sweep(std::chrono::milliseconds duration) {
@@ -226,7 +226,7 @@ struct ServerTest : ::testing::Test {
   }
 
   asio::io_context io{1};
-  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work{io.get_executor()};
+  std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work_guard{io.get_executor()};
   ManualClock clock;  // only advanced by tests, so a slow machine does not reach time limits
   Router router;
   ResourceUsage usage;

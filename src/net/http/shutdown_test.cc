@@ -49,8 +49,8 @@ struct HttpShutdown : ServerTest {
     });
     router.add(Method::get, "/stream", [this](Request&) -> Task<Response> {
       co_return Response(200)
-          .header("Content-Type", "text/event-stream")
-          .stream([this](StreamWriter& writer) -> Task<> {
+          .add_header("Content-Type", "text/event-stream")
+          .set_body_producer([this](StreamWriter& writer) -> Task<> {
             const Waiters::Guard guard(waiting);
             for (int i = 0; i < 3; ++i) {
               if (!co_await writer.write("event " + std::to_string(i) + "\n")) co_return;
@@ -94,7 +94,7 @@ TEST_F(HttpShutdown, AcceptsNoNewConnections) {
   start();
   const auto old_port = port();
   stop(seconds(1000));
-  EXPECT_FALSE(RawClient(old_port).connected());
+  EXPECT_FALSE(RawClient(old_port).is_connected());
 }
 
 TEST_F(HttpShutdown, FinishesRequestsAndSendsConnectionClose) {
@@ -151,7 +151,7 @@ TEST_F(HttpShutdown, InterruptsUnfinishedRequestsAtTheDeadline) {
   EXPECT_TRUE(client.is_at_eof());
   EXPECT_TRUE(half.is_at_eof());
   EXPECT_EQ(waiting.now, 0);
-  EXPECT_EQ(usage.connections, 0U);
+  EXPECT_EQ(usage.connection_count, 0U);
 }
 
 TEST_F(HttpShutdown, CancelsARequestWhenItsClientDisconnects) {
@@ -162,7 +162,7 @@ TEST_F(HttpShutdown, CancelsARequestWhenItsClientDisconnects) {
     client->send(kGetWait);
   waiting.until(3);
   closed.close();
-  reset.reset();
+  reset.close_with_reset();
   waiting.until(1);
   wait_for_connections(1);
   wake();
@@ -261,7 +261,7 @@ TEST_F(HttpShutdown, EndsAStreamWhenItsClientDoesNotReceive) {
   options.limits.write_timeout = milliseconds(60);
   std::atomic<bool> timed_out = false;
   router.add(Method::get, "/flood", [&](Request&) -> Task<Response> {
-    co_return Response(200).stream([&](StreamWriter& writer) -> Task<> {
+    co_return Response(200).set_body_producer([&](StreamWriter& writer) -> Task<> {
       for (;;) {
         if (const auto written = co_await writer.write(std::string(1u << 20, 'x')); !written) {
           timed_out = written.error().code == Code::timeout;
@@ -283,7 +283,7 @@ TEST_F(HttpShutdown, EndsAStreamWhenItsClientDoesNotReceive) {
 
 TEST_F(HttpShutdown, OmitsTheLastChunkOfAStreamAfterAnException) {
   router.add(Method::get, "/broken", [](Request&) -> Task<Response> {
-    co_return Response(200).stream([](StreamWriter& writer) -> Task<> {
+    co_return Response(200).set_body_producer([](StreamWriter& writer) -> Task<> {
       co_await writer.write("some");
       throw std::runtime_error("as the test wants");
     });

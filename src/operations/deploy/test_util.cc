@@ -45,8 +45,8 @@ Secrets make_test_secrets() {
                   .monitoring_password = "monitoringPasswordOfTests"};
   secrets.certificates.ca_certificate = "(the certificate of the authority)\n";
   for (const Host& host : make_full_topology().hosts) {
-    secrets.certificates.hosts[host.name] = {.certificate = fmt::format("(the certificate of {})\n", host.name),
-                                             .key = fmt::format("(keyOfTests of {})\n", host.name)};
+    secrets.certificates.by_host[host.name] = {.certificate_pem = fmt::format("(the certificate of {})\n", host.name),
+                                             .key_pem = fmt::format("(keyOfTests of {})\n", host.name)};
   }
   return secrets;
 }
@@ -84,7 +84,7 @@ void expect_golden(std::string_view component, const Host& host, const RenderedF
   std::string list;
   for (const RenderedFile& file : files) {
     expect_golden(host.name + file.path, file.content);
-    list += fmt::format("{:04o} {}{}{} {}{}{}\n", file.mode, file.owner, file.secret ? " secret" : "",
+    list += fmt::format("{:04o} {}{}{} {}{}{}\n", file.mode, file.owner, file.is_secret ? " secret" : "",
                         file.create_only ? " once" : "", file.path, file.validate_command.empty() ? "" : "  # ", file.validate_command);
   }
   expect_golden(fmt::format("{}/{}.files", host.name, component), list);

@@ -53,7 +53,7 @@ ComponentGroup make_caches(const PlaygroundSpec& spec) {
                                .arguments = {spec.programs.path("redis-server"), (directory / file).string()},
                                .working_dir = directory,
                                .port = spec.port(name),
-                               .readiness = TcpProbe{spec.port(name)}});
+                               .readiness_probe = TcpProbe{spec.port(name)}});
     return group.components.back();
   };
   for (unsigned number = 1; number <= kCacheCount; ++number) {

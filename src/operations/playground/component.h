@@ -39,7 +39,7 @@ struct Component {
   Path working_dir;                                     // working directory
   std::vector<std::string> depends_on = {};             // names of components that must be ready before the first start
   Port port = 0;                                   // the port for users
-  ReadinessProbe readiness;
+  ReadinessProbe readiness_probe;
   std::optional<SystemUser> user = {};
   int stop_signal = 15;  // asks the process to exit: SIGTERM
 };

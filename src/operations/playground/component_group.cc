@@ -7,23 +7,23 @@
 
 namespace cc::playground {
 
-std::string PlaygroundSpec::address(const std::string& name) const {
+std::string PlaygroundSpec::endpoint(const std::string& name) const {
   return fmt::format("127.0.0.1:{}", port(name));
 }
 
-std::string PlaygroundSpec::join_addresses(std::string_view name, unsigned count, char separator) const {
+std::string PlaygroundSpec::join_endpoints(std::string_view name, unsigned count, char separator) const {
   std::string result;
   for (unsigned number = 1; number <= count; ++number) {
     if (number > 1) result += separator;
-    result += address(indexed_name(name, number));
+    result += endpoint(indexed_name(name, number));
   }
   return result;
 }
 
 void add_certificate_files(std::vector<ComponentFile>& files, const PlaygroundSpec& spec, const Path& directory, const std::optional<SystemUser>& owner) {
   const CertificateAndKey& pair = spec.certificate.key_pair;
-  files.push_back({.path = directory / "host.pem", .content = pair.certificate, .owner = owner});
-  files.push_back({.path = directory / "host.pem.key", .content = pair.key, .owner = owner});
+  files.push_back({.path = directory / "host.pem", .content = pair.certificate_pem, .owner = owner});
+  files.push_back({.path = directory / "host.pem.key", .content = pair.key_pem, .owner = owner});
   files.push_back({.path = directory / "ca.pem", .content = spec.certificate.ca_certificate, .owner = owner});
 }
 

@@ -26,8 +26,8 @@ struct PlaygroundSpec {
 
   Port port(const std::string& name) const { return layout.ports.at(name); }
   Path ca_file() const { return directory / "secrets/tls/ca.pem"; }
-  std::string address(const std::string& name) const;                                  // "127.0.0.1:15432"
-  std::string join_addresses(std::string_view name, unsigned count, char separator) const;  // of name1, name2, …
+  std::string endpoint(const std::string& name) const;                                  // "127.0.0.1:15432"
+  std::string join_endpoints(std::string_view name, unsigned count, char separator) const;  // of name1, name2, …
 };
 
 struct ComponentFile {

@@ -15,7 +15,7 @@ PlaygroundSpec make_spec(bool full) {
     spec.layout.ports[name] = next++;
   for (const char* name : {"haproxy", "initdb", "postgres", "pg_basebackup", "redis-server", "prometheus",
                            "prometheus-alertmanager", "prometheus-redis-exporter", "grafana-server"})
-    spec.programs.paths[name] = std::string("/usr/bin/") + name;
+    spec.programs.paths_by_name[name] = std::string("/usr/bin/") + name;
   return spec;
 }
 

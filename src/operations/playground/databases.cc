@@ -123,7 +123,7 @@ ComponentGroup make_databases(const PlaygroundSpec& spec) {
                                      {"LC_ALL", "C.UTF-8"}},
                      .working_dir = directory,
                      .port = spec.port(name),
-                     .readiness = PidFileProbe{directory / "data/postmaster.pid"},
+                     .readiness_probe = PidFileProbe{directory / "data/postmaster.pid"},
                      .user = spec.database_user,
                      .stop_signal = SIGINT};  // fast shutdown: does not wait for clients
     if (number > 1) {

@@ -91,13 +91,13 @@ std::vector<std::string> port_names(unsigned node_count, bool full_stack) {
   return names;
 }
 
-Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base) {
-  if (!base) return pick_random_ports(names);
-  if (*base + names.size() > 64'536) {
-    return fail(errors::PlaygroundPortsTooHigh{.count = names.size(), .first = *base});
+Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base_port) {
+  if (!base_port) return pick_random_ports(names);
+  if (*base_port + names.size() > 64'536) {
+    return fail(errors::PlaygroundPortsTooHigh{.count = names.size(), .first = *base_port});
   }
   PortMap ports;
-  for (Port next = *base; const std::string& name : names)
+  for (Port next = *base_port; const std::string& name : names)
     ports[name] = next++;
   TRYV(check_ports_free(ports));
   return ports;

@@ -27,9 +27,9 @@ std::string indexed_name(std::string_view name, unsigned number);
 // Names of all ports of such a playground, in the order in which --port-base assigns them.
 std::vector<std::string> port_names(unsigned node_count, bool full_stack);
 
-// Assigns consecutive ports from `base`, or free ports outside the range for outgoing connections. already_exists if a
-// port from `base` on is in use.
-Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base);
+// Assigns consecutive ports from `base_port`, or free ports outside the range for outgoing connections. already_exists if a
+// port from `base_port` on is in use.
+Result<PortMap> allocate_ports(const std::vector<std::string>& names, std::optional<Port> base_port);
 // Returns already_exists if one of the ports is in use.
 Result<> check_ports_free(const PortMap& ports);
 

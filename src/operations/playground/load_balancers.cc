@@ -15,7 +15,7 @@ deploy::HaproxyConfig make_haproxy_config(const PlaygroundSpec& spec, const std:
   };
   deploy::HaproxyConfig config{
       .https_bind = bind(spec.port(name), false),
-      .server_defaults = fmt::format("ssl verify required ca-file {}", (directory / "ca.pem").string()),
+      .default_server_arguments = fmt::format("ssl verify required ca-file {}", (directory / "ca.pem").string()),
       .is_edge_proxy = true};
   deploy::HaproxyProtocol nacos{
       .name = "nacos", .is_grpc = true, .binds = {bind(deploy::nacos_grpc_port(spec.port(name)), true)}};
@@ -50,8 +50,8 @@ frontend statistics
 )",
       fmt::arg("tls_options", deploy::haproxy_tls_options()),
       fmt::arg("balancing", deploy::render_haproxy_sections(make_haproxy_config(spec, name, directory))),
-      fmt::arg("statistics", spec.address(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
-      fmt::arg("page", deploy::kStatisticsPath), fmt::arg("backend", deploy::kBalancerBackend));
+      fmt::arg("statistics", spec.endpoint(name + ".statistics")), fmt::arg("metrics", deploy::kBalancerMetricsPath),
+      fmt::arg("page", deploy::kBalancerStatsPath), fmt::arg("backend", deploy::kBalancerBackend));
 }
 
 }  // namespace
@@ -67,7 +67,7 @@ ComponentGroup make_load_balancers(const PlaygroundSpec& spec) {
                        .arguments = {spec.programs.path("haproxy"), "-db", "-f", file.string()},
                        .working_dir = directory,
                        .port = spec.port(name),
-                       .readiness = HttpProbe{spec.port(name + ".statistics"), "/readyz"}};
+                       .readiness_probe = HttpProbe{spec.port(name + ".statistics"), "/readyz"}};
     for (unsigned node = 1; node <= spec.layout.node_count; ++node)
       balancer.depends_on.push_back(indexed_name("node", node));
     group.components.push_back(std::move(balancer));

@@ -22,7 +22,7 @@ std::vector<std::pair<std::string, std::string>> scrape_targets(const Playground
   std::vector<std::pair<std::string, std::string>> targets;
   for (unsigned number = 1; number <= count; ++number) {
     const std::string host = indexed_name(name, number);
-    targets.emplace_back(host, spec.address(fmt::format("{}.{}", host, port)));
+    targets.emplace_back(host, spec.endpoint(fmt::format("{}.{}", host, port)));
   }
   return targets;
 }
@@ -34,7 +34,7 @@ std::string render_sentinel_job(const PlaygroundSpec& spec) {
     const std::string name = indexed_name("sentinel", number);
     text += fmt::format(
         "      - {{targets: ['{}'], labels: {{host: {}, instance: '{}', __param_target: 'rediss://{}'}}}}\n",
-        spec.address("redis1.exporter"), name, spec.address(name), spec.address(name));
+        spec.endpoint("redis1.exporter"), name, spec.endpoint(name), spec.endpoint(name));
   }
   return text;
 }
@@ -51,36 +51,36 @@ std::string render_prometheus_config(const PlaygroundSpec& spec) {
       "    - static_configs:\n"
       "        - targets: ['{}']\n"
       "scrape_configs:\n",
-      spec.address("alertmanager"));
+      spec.endpoint("alertmanager"));
   text += render_scrape_job("config-center", scrape_targets(spec, "node", spec.layout.node_count, "metrics"));
   text += render_scrape_job("haproxy", scrape_targets(spec, "haproxy", kBalancerCount, "statistics"));
-  if (spec.programs.has("prometheus-postgres-exporter"))
+  if (spec.programs.contains("prometheus-postgres-exporter"))
     text += render_scrape_job("postgres", scrape_targets(spec, "postgres", kDatabaseCount, "exporter"));
-  if (spec.programs.has("prometheus-redis-exporter")) {
+  if (spec.programs.contains("prometheus-redis-exporter")) {
     text += render_scrape_job("redis", scrape_targets(spec, "redis", kCacheCount, "exporter"));
     text += render_sentinel_job(spec);
   }
-  if (spec.programs.has("prometheus-node-exporter"))
-    text += render_scrape_job("node", {{"machine", spec.address("machine-exporter")}});
-  text += render_scrape_job("prometheus", {{"prometheus", spec.address("prometheus")}});
-  text += render_scrape_job("alertmanager", {{"alertmanager", spec.address("alertmanager")}});
-  if (spec.programs.has("grafana-server")) text += render_scrape_job("grafana", {{"grafana", spec.address("grafana")}});
+  if (spec.programs.contains("prometheus-node-exporter"))
+    text += render_scrape_job("node", {{"machine", spec.endpoint("machine-exporter")}});
+  text += render_scrape_job("prometheus", {{"prometheus", spec.endpoint("prometheus")}});
+  text += render_scrape_job("alertmanager", {{"alertmanager", spec.endpoint("alertmanager")}});
+  if (spec.programs.contains("grafana-server")) text += render_scrape_job("grafana", {{"grafana", spec.endpoint("grafana")}});
   return text;
 }
 
 void add_prometheus(ComponentGroup& group, const PlaygroundSpec& spec) {
   const Path directory = spec.directory / "prometheus";
-  for (deploy::TextFile& rules : deploy::render_alert_rules({}, {.base_url = "https://" + spec.address("haproxy1")}))
+  for (deploy::TextFile& rules : deploy::render_alert_rules({}, {.base_url = "https://" + spec.endpoint("haproxy1")}))
     group.files.push_back({.path = directory / "rules" / rules.name, .content = std::move(rules.content)});
   group.files.push_back({.path = directory / "prometheus.yml", .content = render_prometheus_config(spec)});
   group.components.push_back(
       {.name = "prometheus",
        .arguments = {spec.programs.path("prometheus"), fmt::format("--config.file={}/prometheus.yml", directory.string()),
                      fmt::format("--storage.tsdb.path={}/data", directory.string()), "--storage.tsdb.retention.time=2d",
-                     "--web.listen-address=" + spec.address("prometheus")},
+                     "--web.listen-address=" + spec.endpoint("prometheus")},
        .working_dir = directory,
        .port = spec.port("prometheus"),
-       .readiness = HttpProbe{spec.port("prometheus"), "/-/ready"}});
+       .readiness_probe = HttpProbe{spec.port("prometheus"), "/-/ready"}});
 }
 
 void add_alertmanager(ComponentGroup& group, const PlaygroundSpec& spec) {
@@ -93,23 +93,23 @@ void add_alertmanager(ComponentGroup& group, const PlaygroundSpec& spec) {
                      fmt::format("--config.file={}/alertmanager.yml", directory.string()),
                      fmt::format("--storage.path={}/data", directory.string()),
                      // A single instance: it does not look for cluster peers.
-                     "--cluster.listen-address=", "--web.listen-address=" + spec.address("alertmanager")},
+                     "--cluster.listen-address=", "--web.listen-address=" + spec.endpoint("alertmanager")},
        .working_dir = directory,
        .port = spec.port("alertmanager"),
-       .readiness = HttpProbe{spec.port("alertmanager"), "/-/ready"}});
+       .readiness_probe = HttpProbe{spec.port("alertmanager"), "/-/ready"}});
 }
 
 void add_exporter(ComponentGroup& group, const PlaygroundSpec& spec, const std::string& program, const std::string& name,
                   const std::string& port, const std::string& flag, std::map<std::string, std::string> environment,
                   std::vector<std::string> depends_on) {
-  if (!spec.programs.has(program)) return;
+  if (!spec.programs.contains(program)) return;
   group.components.push_back({.name = name,
-                             .arguments = {spec.programs.path(program), flag + "=" + spec.address(port)},
+                             .arguments = {spec.programs.path(program), flag + "=" + spec.endpoint(port)},
                              .environment = std::move(environment),
                              .working_dir = spec.directory / name,
                              .depends_on = std::move(depends_on),
                              .port = spec.port(port),
-                             .readiness = TcpProbe{spec.port(port)}});
+                             .readiness_probe = TcpProbe{spec.port(port)}});
 }
 
 void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
@@ -120,7 +120,7 @@ void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
     add_exporter(group, spec, "prometheus-postgres-exporter", server + "-exporter", server + ".exporter",
                  "--web.listen-address",
                  {{"DATA_SOURCE_NAME", fmt::format("postgresql://{}:{}@{}/postgres?sslmode=verify-full&sslrootcert={}",
-                                                   deploy::kExporterRole, spec.secrets.database_password, spec.address(server),
+                                                   deploy::kExporterRole, spec.secrets.database_password, spec.endpoint(server),
                                                    spec.ca_file().string())}},
                  {server});
   }
@@ -128,7 +128,7 @@ void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
     const std::string server = indexed_name("redis", number);
     add_exporter(group, spec, "prometheus-redis-exporter", server + "-exporter", server + ".exporter",
                  "-web.listen-address",
-                 {{"REDIS_ADDR", "rediss://" + spec.address(server)},
+                 {{"REDIS_ADDR", "rediss://" + spec.endpoint(server)},
                   {"REDIS_PASSWORD", spec.secrets.cache_password},
                   {"REDIS_EXPORTER_TLS_CA_CERT_FILE", spec.ca_file().string()}},
                  {server});
@@ -136,11 +136,11 @@ void add_exporters(ComponentGroup& group, const PlaygroundSpec& spec) {
 }
 
 void add_grafana(ComponentGroup& group, const PlaygroundSpec& spec) {
-  if (!spec.programs.has("grafana-server")) return;
+  if (!spec.programs.contains("grafana-server")) return;
   const Path directory = spec.directory / "grafana";
   group.files.push_back({.path = directory / "provisioning/datasources/playground.yml",
-                        .content = deploy::render_datasources({}, "http://" + spec.address("prometheus"),
-                                                        "http://" + spec.address("alertmanager"))});
+                        .content = deploy::render_datasources({}, "http://" + spec.endpoint("prometheus"),
+                                                        "http://" + spec.endpoint("alertmanager"))});
   group.files.push_back({.path = directory / "provisioning/dashboards/playground.yml",
                         .content = deploy::render_dashboard_provider((directory / "dashboards").string())});
   for (deploy::TextFile& dashboard : deploy::render_dashboards({}))
@@ -158,7 +158,7 @@ void add_grafana(ComponentGroup& group, const PlaygroundSpec& spec) {
                                              {"GF_ANALYTICS_CHECK_FOR_UPDATES", "false"}},
                              .working_dir = directory,
                              .port = spec.port("grafana"),
-                             .readiness = HttpProbe{spec.port("grafana"), "/api/health"}});
+                             .readiness_probe = HttpProbe{spec.port("grafana"), "/api/health"}});
 }
 
 }  // namespace

@@ -8,7 +8,7 @@ namespace {
 std::string render_peers(const PlaygroundSpec& spec) {
   std::string out;
   for (unsigned number = 1; number <= spec.layout.node_count; ++number)
-    out += fmt::format("    - {}@{}\n", number, spec.address(fmt::format("node{}.raft", number)));
+    out += fmt::format("    - {}@{}\n", number, spec.endpoint(fmt::format("node{}.raft", number)));
   return out;
 }
 
@@ -45,7 +45,7 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
       "  prometheus_port: {metrics}\n",
       fmt::arg("folder", (directory / "data").string()),
       fmt::arg("tls", spec.layout.full_stack ? "  trusted_proxies: 127.0.0.1\n" + render_tls_settings(directory) : ""),
-      fmt::arg("port", spec.port(name)), fmt::arg("number", number), fmt::arg("raft", spec.address(name + ".raft")),
+      fmt::arg("port", spec.port(name)), fmt::arg("number", number), fmt::arg("raft", spec.endpoint(name + ".raft")),
       fmt::arg("raft_secret", spec.secrets.raft_secret), fmt::arg("peers", render_peers(spec)), fmt::arg("jwt", spec.secrets.jwt_secret),
       fmt::arg("encryption", spec.secrets.encryption_key), fmt::arg("metrics", spec.port(name + ".metrics")));
   if (!spec.layout.full_stack) return text;
@@ -63,8 +63,8 @@ std::string render_node_config(const PlaygroundSpec& spec, unsigned number, cons
       "  sentinel_primary: {}\n"
       "  password: {}\n"
       "  sentinel_password: {}\n",
-      spec.join_addresses("postgres", kDatabaseCount, ','), kDatabaseRole, kDatabaseName, spec.secrets.database_password,
-      (directory / "ca.pem").string(), (directory / "ca.pem").string(), spec.join_addresses("sentinel", kSentinelCount, ','),
+      spec.join_endpoints("postgres", kDatabaseCount, ','), kDatabaseRole, kDatabaseName, spec.secrets.database_password,
+      (directory / "ca.pem").string(), (directory / "ca.pem").string(), spec.join_endpoints("sentinel", kSentinelCount, ','),
       kRedisPrimaryName, spec.secrets.cache_password, spec.secrets.cache_password);
   return text;
 }
@@ -84,7 +84,7 @@ ComponentGroup make_nodes(const PlaygroundSpec& spec) {
                    .environment = {{"CONFIG_CENTER_ADMIN_PASSWORD", spec.secrets.admin_password}},
                    .working_dir = directory,
                    .port = spec.port(name),
-                   .readiness = HttpProbe{spec.port(name), "/readyz"}};
+                   .readiness_probe = HttpProbe{spec.port(name), "/readyz"}};
     // Nodes also work without them. With this order, nodes stop before the servers to which they write.
     if (spec.layout.full_stack) node.depends_on = {"postgres1", "redis1"};
     group.components.push_back(std::move(node));

@@ -125,7 +125,7 @@ Result<pid_t> spawn_process(const Component& component, const Path& log_path) {
   return child;
 }
 
-std::optional<ProcessExit> try_wait(pid_t pid) {
+std::optional<ProcessExit> try_reap_process(pid_t pid) {
   siginfo_t info{};
   if (::waitid(P_PID, static_cast<id_t>(pid), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == 0)
     return std::nullopt;

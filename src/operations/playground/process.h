@@ -21,7 +21,7 @@ struct ProcessExit {
   bool self_terminated = true;  // false: ended by a signal of another process
 };
 // Returns how the process exited, or nullopt while it runs. Kills the remaining processes of its group.
-std::optional<ProcessExit> try_wait(pid_t pid);
+std::optional<ProcessExit> try_reap_process(pid_t pid);
 
 // Kills the process and its group, and waits for it.
 void kill_process_group(pid_t pid);

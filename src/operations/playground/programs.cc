@@ -87,7 +87,7 @@ Result<> run_apt(std::vector<std::string> arguments) {
 std::vector<Program> ProgramInventory::missing_programs(bool optional) const {
   std::vector<Program> result;
   std::ranges::copy_if(missing, std::back_inserter(result),
-                       [&](const Program& program) { return program.optional == optional; });
+                       [&](const Program& program) { return program.is_optional == optional; });
   return result;
 }
 
@@ -100,13 +100,13 @@ ProgramInventory find_programs() {
     if (found == directories.end()) {
       programs.missing.push_back(program);
     } else {
-      programs.paths[program.name] = (*found / program.name).string();
+      programs.paths_by_name[program.name] = (*found / program.name).string();
     }
   }
   return programs;
 }
 
-Result<> check_installed(const ProgramInventory& programs) {
+Result<> check_programs_installed(const ProgramInventory& programs) {
   const auto missing = programs.missing_programs(false);
   if (missing.empty()) return {};
   Error error = errors::PlaygroundProgramsMissing{};

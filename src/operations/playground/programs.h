@@ -12,15 +12,15 @@ namespace cc::playground {
 struct Program {
   std::string name;     // "haproxy"
   std::string package;  // "haproxy"; as apt-get knows it
-  bool optional = false;
+  bool is_optional = false;
 };
 
 struct ProgramInventory {
-  std::map<std::string, std::string> paths;  // paths of the installed programs, by name
+  std::map<std::string, std::string> paths_by_name;  // paths of the installed programs, by name
   std::vector<Program> missing;
 
-  bool has(const std::string& name) const { return paths.contains(name); }
-  const std::string& path(const std::string& name) const { return paths.at(name); }
+  bool contains(const std::string& name) const { return paths_by_name.contains(name); }
+  const std::string& path(const std::string& name) const { return paths_by_name.at(name); }
   std::vector<Program> missing_programs(bool optional) const;
 };
 
@@ -29,7 +29,7 @@ struct ProgramInventory {
 ProgramInventory find_programs();
 
 // Returns an error with the missing programs, their packages and what to do.
-Result<> check_installed(const ProgramInventory& programs);
+Result<> check_programs_installed(const ProgramInventory& programs);
 
 // Installs the packages of missing programs, as root or with sudo; optional ones only if APT knows their package.
 // Blocks for minutes.

@@ -25,8 +25,8 @@ constexpr auto kStopGracePeriod = 20s;  // for a normal exit after the stop sign
 constexpr std::size_t kLogTailBytes = 4096;
 constexpr std::size_t kMaxLineBytes = 200;
 
-std::chrono::milliseconds restart_delay(unsigned quick_exits) {
-  return std::min<std::chrono::milliseconds>(kMaxRestartDelay, kInitialRestartDelay * (1U << std::min(quick_exits, 6U)));
+std::chrono::milliseconds restart_delay(unsigned quick_exit_count) {
+  return std::min<std::chrono::milliseconds>(kMaxRestartDelay, kInitialRestartDelay * (1U << std::min(quick_exit_count, 6U)));
 }
 
 }  // namespace
@@ -61,7 +61,7 @@ Supervisor::Supervisor(const Clock& clock, Path log_dir, Components components)
     : clock_(clock),
       log_dir_(std::move(log_dir)),
       components_(std::move(components)),
-      statuses_(components_.size(), ComponentStatus{.since = clock.now()}),
+      statuses_(components_.size(), ComponentStatus{.state_changed_at = clock.now()}),
       restart_states_(components_.size()) {
   become_subreaper();
 }
@@ -102,7 +102,7 @@ void Supervisor::tick() {
 
 void Supervisor::set_state(std::size_t index, ComponentState state) {
   statuses_[index].state = state;
-  statuses_[index].since = clock_.now();
+  statuses_[index].state_changed_at = clock_.now();
 }
 
 bool Supervisor::dependencies_ready(std::size_t index) const {
@@ -123,7 +123,7 @@ bool Supervisor::has_running_dependents(std::size_t index) const {
 
 bool Supervisor::reap_if_exited(std::size_t index) {
   ComponentStatus& status = statuses_[index];
-  const auto exit_info = try_wait(status.pid);
+  const auto exit_info = try_reap_process(status.pid);
   if (!exit_info) return false;
   status.pid = 0;
   kill_unmanaged_children();
@@ -133,8 +133,8 @@ bool Supervisor::reap_if_exited(std::size_t index) {
 
 void Supervisor::record_exit(std::size_t index, const ProcessExit& exit_info) {
   RestartState& restart = restart_states_[index];
-  restart.quick_exits = clock_.now() - restart.started_at < kQuickExitThreshold ? restart.quick_exits + 1 : 0;
-  restart.restart_at = clock_.now() + restart_delay(restart.quick_exits);
+  restart.quick_exit_count = clock_.now() - restart.started_at < kQuickExitThreshold ? restart.quick_exit_count + 1 : 0;
+  restart.restart_at = clock_.now() + restart_delay(restart.quick_exit_count);
   // Only the log since the last start. A killed process has not logged a reason.
   const std::string log = read_file(log_path(components_[index])).value_or("");
   const std::string last_log_line =
@@ -155,7 +155,7 @@ void Supervisor::start_component(std::size_t index) {
     return;
   }
   status.pid = *pid;
-  if (is_restart) ++status.restarts;
+  if (is_restart) ++status.restart_count;
   set_state(index, ComponentState::starting);
 }
 
@@ -167,7 +167,7 @@ void Supervisor::advance_startup(std::size_t index) {
       if (dependencies_ready(index)) start_component(index);
       return;
     case ComponentState::starting:
-      if (!is_ready(components_[index].readiness, status.pid)) return;
+      if (!is_ready(components_[index].readiness_probe, status.pid)) return;
       status.exit_reason.reset();
       return set_state(index, ComponentState::ready);
     case ComponentState::exited:
@@ -190,7 +190,7 @@ void Supervisor::advance_shutdown(std::size_t index) {
     ::kill(status.pid, components_[index].stop_signal);
     return set_state(index, ComponentState::stopping);
   }
-  if (clock_.now() - status.since > kStopGracePeriod) {
+  if (clock_.now() - status.state_changed_at > kStopGracePeriod) {
     kill_process_group(std::exchange(status.pid, 0));
     kill_unmanaged_children();
     set_state(index, ComponentState::stopped);

@@ -24,7 +24,7 @@ class SupervisorTest : public testing::Test {
             .environment = {{"FILE", file.string()}},
             .working_dir = directory.path(),
             .depends_on = std::move(needs),
-            .readiness = PidFileProbe{file}};
+            .readiness_probe = PidFileProbe{file}};
   }
   static bool step_until(Supervisor& supervisor, const std::function<bool()>& so) {
     return eventually([&] {
@@ -47,7 +47,7 @@ TEST_F(SupervisorTest, RestartsInOrderAndStopsInReverseOrder) {
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[1].state == ComponentState::exited; }));
   EXPECT_EQ(format_message(supervisor.statuses()[1].exit_reason.value(), ErrorLanguage::english), "signal 9 (Killed)");
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.all_ready(); }));
-  EXPECT_EQ(supervisor.statuses()[1].restarts, 1U);
+  EXPECT_EQ(supervisor.statuses()[1].restart_count, 1U);
   supervisor.request_stop();
   supervisor.tick();
   EXPECT_EQ(supervisor.statuses()[0].state, ComponentState::stopping);
@@ -79,7 +79,7 @@ TEST_F(SupervisorTest, ShowsTheLastOutputOfAProcessThatKeepsFailing) {
   Component missing = component("missing", "");
   missing.arguments = {"/nowhere/program"};
   Supervisor supervisor(clock, directory.path(), {component("bad", "echo one; echo; echo two; echo; exit 3"), missing});
-  ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].restarts == 2; }));
+  ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].restart_count == 2; }));
   ASSERT_TRUE(step_until(supervisor, [&] { return supervisor.statuses()[0].state == ComponentState::exited; }));
   EXPECT_EQ(format_message(supervisor.statuses()[0].exit_reason.value(), ErrorLanguage::english), "exit status 3: two");
   EXPECT_EQ(format_message(supervisor.statuses()[1].exit_reason.value(), ErrorLanguage::english),

@@ -50,7 +50,7 @@ Result<> check_host(const service::ServiceContext& services, const http::Request
   if (!services.user_directory->anonymous_caller().has_permission_anywhere(Permission::read)) return {};
   for (const char* header : {"Host", "X-Forwarded-Host"}) {
     if (request.header(header).empty()) continue;
-    for (const std::string_view value : request.headers(header)) {
+    for (const std::string_view value : request.header_values(header)) {
       for (const std::string_view host : split(value, ',')) {
         if (identity::is_allowed_host(host, policy.allowed_hosts)) continue;
         return fail(errors::AnonymousHostNotAllowed{.host = trim(host)});
@@ -75,9 +75,9 @@ Result<service::RequestContext> authenticate_unthrottled(service::ServiceContext
     audit_auth_failure(services, request, session.error());
     return fail(std::move(session).error());
   }
-  ctx.caller = *(*session)->caller(services.user_directory, now);
+  ctx.caller = *(*session)->resolve_caller(services.user_directory, now);
   ctx.session = *std::move(session);
-  ctx.instance = identify_instance(request, *ctx.caller);
+  ctx.instance = identify_native_instance(request, *ctx.caller);
   return ctx;
 }
 
@@ -88,8 +88,8 @@ bool has_instance_headers(const http::Request& request) {
 void record_request_read(service::ServiceContext& services, const http::Request& request, const service::Requester& requester,
                           const Release& release, ReadKind kind) {
   // The first gets no content, and the second is for a tool that changes it.
-  if (request.method == http::Method::head || (requester.maybe_tool && requests_encrypted_values(request))) return;
-  service::record_read(services, requester, release,
+  if (request.method == http::Method::head || (requester.is_possibly_tool && requests_encrypted_values(request))) return;
+  service::record_instance_read(services, requester, release,
                      kind == ReadKind::infer_from_header && request.header("If-None-Match").empty());
 }
 
@@ -98,7 +98,7 @@ void record_request_read(service::ServiceContext& services, const http::Request&
 Result<service::SessionPtr> open_session(service::ServiceContext& services, const http::Request& request,
                                          std::string_view authorization, Timestamp now) {
   if (authorization.empty()) TRYV(check_host(services, request));
-  return services.sessions.open(services.user_directory, authorization, request.remote_address, now);
+  return services.sessions.get_or_create(services.user_directory, authorization, request.remote_address, now);
 }
 
 bool is_read_request(const http::Request& request) {
@@ -111,10 +111,10 @@ void audit_auth_failure(service::ServiceContext& services, const http::Request& 
                         .client_ip = request.remote_address,
                         .request_id = request.request_id,
                         .action = std::string(to_string(AuditAction::authenticate)),
-                        .target = fmt::format("{} {}", http::to_string(request.method), request.route),
+                        .target = fmt::format("{} {}", http::to_string(request.method), request.route_pattern),
                         .outcome = std::string(to_string(error.code)),
                         .message = error.message},
-                       "", request.forwarded != nullptr ? request.forwarded->server : "");
+                       "", request.forwarding_info != nullptr ? request.forwarding_info->server_name : "");
 }
 
 service::RequestContext make_unauthenticated_context(const service::ServiceContext& services, const http::Request& request) {
@@ -123,7 +123,7 @@ service::RequestContext make_unauthenticated_context(const service::ServiceConte
           .request_id = request.request_id,
           .deadline = services.clock.now() + services.request_timeout,
           .session = nullptr,
-          .forwarded_by = request.forwarded != nullptr ? request.forwarded->server : std::string(),
+          .forwarded_by = request.forwarding_info != nullptr ? request.forwarding_info->server_name : std::string(),
           .secret_accesses = &request.secret_access_log};
 }
 
@@ -164,11 +164,11 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
 InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
                                      std::string_view application) {
   InstanceIdentity instance = make_instance_identity(request.header(kInstanceHeader), request.header(kLabelsHeader), request.remote_address);
-  service::assign_application(instance, caller, application);
+  service::assign_instance_application(instance, caller, application);
   return instance;
 }
 
-InstanceIdentity identify_instance(const http::Request& request, const identity::Caller& caller) {
+InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller) {
   return caller.kind == identity::Caller::Kind::user && !has_instance_headers(request)
              ? InstanceIdentity{}
              : identify_client_instance(request, caller);
@@ -176,8 +176,8 @@ InstanceIdentity identify_instance(const http::Request& request, const identity:
 
 std::string requested_datacenter(const http::Request& request) {
   if (!request.target.contains('?')) return {};
-  const std::string name = request.query("dc").value_or("");
-  return name.empty() ? request.query("datacenter").value_or("") : name;
+  const std::string name = request.query_param("dc").value_or("");
+  return name.empty() ? request.query_param("datacenter").value_or("") : name;
 }
 
 service::Requester make_requester(const http::Request& request, const identity::Caller& caller, std::string_view protocol,
@@ -191,13 +191,13 @@ service::Requester make_requester(const http::Request& request, const identity::
           .instance_name = request.header(kInstanceHeader),
           .user_agent = request.header("User-Agent"),
           .instance = std::move(instance),
-          .maybe_tool = (protocol == kNativeProtocol || might_be_pipeline) && !has_instance_headers(request),
+          .is_possibly_tool = (protocol == kNativeProtocol || might_be_pipeline) && !has_instance_headers(request),
           .requested_names = {.datacenter = protocol == "consul" ? requested_datacenter(request) : std::string()}};
 }
 
 void record_instance_read(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
                    const Release& release, std::string_view protocol, ReadKind kind, const service::RequestedNames& names) {
-  if (!service::should_record_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
+  if (!service::should_record_instance_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
                             release.address_text, release.revision, services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, protocol, ctx.instance);
@@ -219,11 +219,11 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
   const Timestamp now = services.clock.wall_time();
   const auto session = open_session(services, request, authorization, now);
   if (!session) return nullptr;
-  const auto& caller = (*session)->caller(services.user_directory, now);
+  const auto& caller = (*session)->resolve_caller(services.user_directory, now);
   if (!caller || !(*caller)->has_permission(Permission::read, release->address.environment, release->address.application)) return nullptr;
   std::optional<InstanceIdentity> instance;
   if (release->gray_releases) {
-    instance = identify_instance(request, **caller);
+    instance = identify_native_instance(request, **caller);
     release = release->gray_releases->select_release(release, *instance);
   }
   if (release->secret || release->revealed_copy) {
@@ -232,33 +232,33 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
     service::RequestContext ctx;
     ctx.caller = *caller;
     ctx.secret_accesses = &request.secret_access_log;
-    if (!service::try_reveal(ctx, release->address_text, release->number)) return nullptr;
+    if (!service::try_reveal_secret(ctx, release->address_text, release->number)) return nullptr;
   }
   // Must be the last check: the slow path decides whether the request is allowed, and then counts it itself.
   if (!(*session)->check_rate_limit(services.clock)) return nullptr;
   services.read_counts->add(release->address.environment);
   // Instances with the same credential and address share a session.
   const std::uint64_t instance_hash = instance ? instance->ring_position : std::hash<std::string_view>()(request.header(kInstanceHeader));
-  if (service::should_record_read(services, (*session)->id, instance_hash, release->address_text, release->revision, now)) {
-    record_request_read(services, request, make_requester(request, **caller, protocol, identify_instance(request, **caller)),
+  if (service::should_record_instance_read(services, (*session)->id, instance_hash, release->address_text, release->revision, now)) {
+    record_request_read(services, request, make_requester(request, **caller, protocol, identify_native_instance(request, **caller)),
                          *release, ReadKind::infer_from_header);
   }
   return release->revealed_copy && !requests_encrypted_values(request) ? release->revealed_copy : release;
 }
 
 bool requests_encrypted_values(const http::Request& request) {
-  return request.header(kValuesHeader) == "sealed";
+  return request.header(kConfigValuesHeader) == "sealed";
 }
 
 void mark_if_stale(const service::ServiceContext& services, http::Response& response) {
-  if (services.cluster->is_stale()) response.header("X-Config-Stale", "true");
+  if (services.cluster->is_stale()) response.add_header("X-Config-Stale", "true");
 }
 
 void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response) {
   if (response.status <= 404 && response.header("X-Config-Stale").empty()) mark_if_stale(services, response);
 }
 
-Task<http::Response> make_ready_response(http::Response response) {
+Task<http::Response> make_ready_task(http::Response response) {
   co_return std::move(response);
 }
 

@@ -53,7 +53,7 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
 InstanceIdentity identify_client_instance(const http::Request& request, const identity::Caller& caller,
                                      std::string_view application = {});
 // The same for the native protocol: users get the main release, unless they send one of the headers.
-InstanceIdentity identify_instance(const http::Request& request, const identity::Caller& caller);
+InstanceIdentity identify_native_instance(const http::Request& request, const identity::Caller& caller);
 
 inline constexpr std::string_view kNativeProtocol = "config-center";  // as Instance::protocol
 
@@ -80,7 +80,7 @@ void record_instance_read(service::ServiceContext& services, const http::Request
 
 // The header `X-Config-Values: sealed`: a caller who may see the encrypted values of a config requests them encrypted,
 // as published.
-inline constexpr std::string_view kValuesHeader = "X-Config-Values";
+inline constexpr std::string_view kConfigValuesHeader = "X-Config-Values";
 bool requests_encrypted_values(const http::Request& request);
 
 // The fast path of a read: returns the release without any copy if `address` is that of a config, and the caller is known
@@ -95,7 +95,7 @@ void mark_if_stale(const service::ServiceContext& services, http::Response& resp
 void mark_rejection_if_stale(const service::ServiceContext& services, http::Response& response);
 
 // A response that is available immediately, as the result of a handler.
-Task<http::Response> make_ready_response(http::Response response);
+Task<http::Response> make_ready_task(http::Response response);
 // For a response that tells a client of changes, and was built from the view as it is now:
 // server/service/cluster/propagation.h.
 Task<http::Response> respond_after_propagation(service::ServiceContext& services, http::Response response);

@@ -12,16 +12,16 @@ namespace {
 // Compressing a text takes about as long as making one of this many times its size.
 constexpr std::uint64_t kCompressionCostFactor = 2;
 
-http::ContentEncoding select_coding(const http::Request& request, const service::ResponseKey& key) {
+http::ContentEncoding select_coding(const http::Request& request, const service::ResponseCacheKey& key) {
   return key.has_secrets() ? http::ContentEncoding::identity : request.preferred_encoding;
 }
 
-void set_encoded_body(const service::ServiceContext& services, const http::Request& request, const service::ResponseKey& key,
+void set_encoded_body(const service::ServiceContext& services, const http::Request& request, const service::ResponseCacheKey& key,
                    http::Response& response, service::CachedResponsePtr cached) {
   // Checksums or names of secrets. With a note, the header follows in guard_secrets().
-  if (key.has_secrets() && !request.secret_access_log.has_value()) response.header("Cache-Control", "no-transform");
+  if (key.has_secrets() && !request.secret_access_log.has_value()) response.add_header("Cache-Control", "no-transform");
   if (cached->compressed)
-    response.header("Vary", "Accept-Encoding").header("Content-Encoding", http::to_string(request.preferred_encoding));
+    response.add_header("Vary", "Accept-Encoding").add_header("Content-Encoding", http::to_string(request.preferred_encoding));
   set_cached_body(services, response, std::move(cached));
 }
 
@@ -38,10 +38,10 @@ void set_cached_body(const service::ServiceContext& services, http::Response& re
   // The server counts the memory of a body that no other response has.
   if (services.response_cache.is_overcommitted()) cached = std::make_shared<const service::CachedResponse>(*cached);
   const std::string_view bytes = cached->bytes;
-  response.shared_body(std::move(cached), bytes);
+  response.set_shared_body(std::move(cached), bytes);
 }
 
-bool try_set_cached_body(service::ServiceContext& services, const http::Request& request, service::ResponseKey& key,
+bool try_set_cached_body(service::ServiceContext& services, const http::Request& request, service::ResponseCacheKey& key,
                      http::Response& response) {
   key.set_encoding(std::to_underlying(select_coding(request, key)));
   service::CachedResponsePtr cached = service::find_cached_response(services, key);
@@ -55,7 +55,7 @@ Task<Result<http::Response>> make_cached_response(service::ServiceContext& servi
   if (try_set_cached_body(services, request, body.cache_key, response)) co_return response;
   const http::ContentEncoding coding = select_coding(request, body.cache_key);
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
-    TRY(std::string text, body.build());
+    TRY(std::string text, body.build_body());
     std::string compressed = http::compress_if_smaller(text, coding);
     if (compressed.empty()) return service::CachedResponse{.bytes = std::move(text)};
     return service::CachedResponse{.bytes = std::move(compressed), .compressed = true};
@@ -63,13 +63,13 @@ Task<Result<http::Response>> make_cached_response(service::ServiceContext& servi
   const std::uint64_t cost = body.estimated_bytes * (coding == http::ContentEncoding::identity ? 1 : kCompressionCostFactor);
   CO_TRY(service::CachedResponsePtr cached, co_await service::get_or_build_response(services, body.owner, body.cache_key, cost, build));
   set_encoded_body(services, request, body.cache_key, response, std::move(cached));
-  if (response.owned_bytes() >= service::kLargeResponseBytes) CO_TRYV(request.reserve_response_memory(response.owned_bytes()));
+  if (response.owned_body_size() >= service::kLargeResponseBytes) CO_TRYV(request.reserve_response_memory(response.owned_body_size()));
   co_return response;
 }
 
-Task<> compress_content(service::ServiceContext& services, const http::Request& request, http::Response& response) {
-  const Release& release = *response.release();
-  service::ResponseKey key("content");
+Task<> compress_response(service::ServiceContext& services, const http::Request& request, http::Response& response) {
+  const Release& release = *response.config_release();
+  service::ResponseCacheKey key("content");
   key.add_source(&release).set_encoding(std::to_underlying(request.preferred_encoding));
   if (key.has_secrets()) co_return;
   const bool is_from_history = release.create_revision == 0;
@@ -77,11 +77,11 @@ Task<> compress_content(service::ServiceContext& services, const http::Request& 
   service::CachedResponsePtr cached = service::find_cached_response(services, key);
   if (!cached) {
     const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
-      std::string bytes = http::compress_if_smaller(response.bytes(), request.preferred_encoding);
+      std::string bytes = http::compress_if_smaller(response.body(), request.preferred_encoding);
       const bool compressed = !bytes.empty();
       return service::CachedResponse{.bytes = std::move(bytes), .compressed = compressed};
     };
-    const std::uint64_t cost = response.bytes().size() * kCompressionCostFactor;
+    const std::uint64_t cost = response.body().size() * kCompressionCostFactor;
     // The caller is not known here. A published release is compressed once, so its application can pay. Reads of the
     // history have no such limit: they must not replace the answers of the application, or wait in its queue.
     const identity::Owner owner =
@@ -89,7 +89,7 @@ Task<> compress_content(service::ServiceContext& services, const http::Request& 
     cached = (co_await service::get_or_build_response(services, owner, key, cost, build)).value_or(nullptr);
   }
   if (!cached || !cached->compressed) co_return;
-  response.header("Content-Encoding", http::to_string(request.preferred_encoding));
+  response.add_header("Content-Encoding", http::to_string(request.preferred_encoding));
   set_cached_body(services, response, std::move(cached));
 }
 

@@ -27,7 +27,7 @@ struct ForwardingHandler {
   ErrorRenderer render_error;
 
   Task<http::Response> operator()(http::Request& request) const {
-    return services.log.is_observer() && request.forwarded == nullptr ? forward(request) : handler(request);
+    return services.log.is_observer() && request.forwarding_info == nullptr ? forward(request) : handler(request);
   }
 
   Task<http::Response> forward(http::Request& request) const {
@@ -78,21 +78,21 @@ bool decode_forwarded_request(const std::string& bytes, std::uint64_t max_body_b
   request.request_id = http::is_valid_request_id(in.request_id()) ? in.request_id() : random_id();
   origin.is_tls = in.encrypted();
   origin.channel_binding = in.channel();
-  origin.url = in.url();
+  origin.external_url = in.url();
   return (request.target.starts_with('/') || request.target == kForwardedGrpcTarget) && has_no_line_break(request.target);
 }
 
 // Null: the request is not accepted through an observer.
-const http::Handler* find_forwarded_handler(const VoterRoutes& routes, http::Request& request) {
+const http::Handler* find_forwarded_handler(const ForwardedRequestOptions& routes, http::Request& request) {
   if (request.target == kForwardedGrpcTarget) return routes.grpc_handler ? &routes.grpc_handler : nullptr;
   const http::Handler* const handler = routes.router.match(request).handler;
   if (handler == nullptr || handler->target<ForwardingHandler>() == nullptr) return nullptr;
   const bool concerns_cluster =
-      request.route.starts_with("/v1/cluster/") || request.route.starts_with("/v1/encryption/");
+      request.route_pattern.starts_with("/v1/cluster/") || request.route_pattern.starts_with("/v1/encryption/");
   return routes.deny_cluster_admin && concerns_cluster ? nullptr : handler;
 }
 
-Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const VoterRoutes& routes, http::Request& request,
+Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const ForwardedRequestOptions& routes, http::Request& request,
                                          bool is_valid) {
   const http::Handler* const handler = is_valid ? find_forwarded_handler(routes, request) : nullptr;
   if (handler == nullptr) {
@@ -100,8 +100,8 @@ Task<http::Response> dispatch_forwarded(service::ServiceContext& services, const
     audit_auth_failure(services, request, rejection);
     co_return http::Response::error(rejection, request.request_id);
   }
-  if (!request.body_reservation.try_grow_to(routes.usage.request_memory, request.body.size() + request.header_bytes(),
-                               routes.usage.request_memory.large_transfer_limit()))
+  if (!request.body_reservation.try_grow_to(routes.resource_usage.request_memory, request.body.size() + request.header_bytes(),
+                               routes.resource_usage.request_memory.large_transfer_limit_bytes()))
     co_return http::Response::error(errors::NoMemoryForRequests{}, request.request_id);
   http::Response response = co_await (*handler)(request);
   if (http::needs_secret_guard(request, response)) co_await guard_secrets(services, request, response);
@@ -116,17 +116,17 @@ http::Handler with_voter_forwarding(service::ServiceContext& services, http::Han
 
 Task<Result<http::Response>> forward_to_voter(service::ServiceContext& services, const http::Request& request) {
   const auto send = [&](consensus::Log::Timeout timeout, consensus::Log::ResponseCallback callback) {
-    services.log.forward(encode_forwarded_request(services, request), timeout, std::move(callback));
+    services.log.forward_request(encode_forwarded_request(services, request), timeout, std::move(callback));
   };
-  const Result<std::string> bytes = co_await service::await_log(services, services.clock.now() + services.request_timeout, send);
+  const Result<std::string> bytes = co_await service::await_log_response(services, services.clock.now() + services.request_timeout, send);
   // The error of the log can have paths and a value of raft.recover, and the sender is not authenticated.
   if (!bytes && consensus::is_definitely_not_applied(bytes.error()))
-    co_return fail(errors::NoVoterReached{}, std::string(consensus::kNotAppliedDetails));
+    co_return fail(errors::NoVoterReached{}, std::string(consensus::kNotAppliedErrorDetails));
   peer::ForwardedResponse in;
   if (!bytes || !in.ParseFromString(*bytes)) co_return fail(errors::VoterDidNotAnswer{});
   http::Response response(in.status());
-  response.header_lines(in.head());
-  response.body(std::move(*in.mutable_body()));
+  response.add_header_lines(in.head());
+  response.set_body(std::move(*in.mutable_body()));
   co_return response;
 }
 
@@ -140,25 +140,25 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
   request.remote_address = ctx.client_ip;
   request.request_id = ctx.request_id;
   CO_TRY(const http::Response response, co_await forward_to_voter(services, request));
-  boost::json::object body = cc::parse_object_or_empty(response.bytes());
+  boost::json::object body = cc::parse_json_object_or_empty(response.body());
   if (response.status != 200) co_return fail(error_from_json(body["error"]).value_or(errors::VoterDidNotAnswer{}));
   contract::LoginResponse login;
   CO_TRYV(contract::decode_members(contract::get_descriptor<contract::LoginResponse>(), body, &login, contract::DecodeMode::lenient));
   co_return login;
 }
 
-Task<std::string> handle_forwarded_request(service::ServiceContext& services, const VoterRoutes& routes, std::string observer,
+Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options, std::string observer,
                                   std::string encoded_request) {
-  http::ForwardingInfo origin{.server = std::move(observer), .is_tls = false, .channel_binding = {}, .url = {}};
+  http::ForwardingInfo origin{.server_name = std::move(observer), .is_tls = false, .channel_binding = {}, .external_url = {}};
   http::Request request;
-  request.forwarded = &origin;
-  request.usage = &routes.usage;
-  const bool is_valid = decode_forwarded_request(std::exchange(encoded_request, {}), routes.max_body_bytes, request, origin);
-  const http::Response response = co_await dispatch_forwarded(services, routes, request, is_valid);
+  request.forwarding_info = &origin;
+  request.resource_usage = &options.resource_usage;
+  const bool is_valid = decode_forwarded_request(std::exchange(encoded_request, {}), options.max_body_bytes, request, origin);
+  const http::Response response = co_await dispatch_forwarded(services, options, request, is_valid);
   peer::ForwardedResponse out;
   out.set_status(response.status);
-  out.set_head(response.head());
-  out.set_body(std::string(response.bytes()));
+  out.set_head(response.header_lines());
+  out.set_body(std::string(response.body()));
   co_return out.SerializeAsString();
 }
 

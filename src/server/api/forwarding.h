@@ -37,16 +37,16 @@ Task<Result<contract::LoginResponse>> log_in_via_voter(service::ServiceContext& 
 inline constexpr std::string_view kForwardedGrpcTarget = "nacos-grpc";
 
 // What a voter needs to answer observers. The references must stay valid until the answer.
-struct VoterRoutes {
+struct ForwardedRequestOptions {
   const http::Router& router;
   http::Handler grpc_handler;  // for kForwardedGrpcTarget; null without Nacos
-  http::ResourceUsage& usage;
+  http::ResourceUsage& resource_usage;
   std::uint64_t max_body_bytes = 0;
   // The nodes have certificates. Then not even a token that an observer has seen changes members or encryption keys.
   bool deny_cluster_admin = false;
 };
 // Answers the bytes that forward_to_voter() has sent. Only handlers of with_voter_forwarding() are reached.
-Task<std::string> handle_forwarded_request(service::ServiceContext& services, const VoterRoutes& routes, std::string observer,
+Task<std::string> handle_forwarded_request(service::ServiceContext& services, const ForwardedRequestOptions& options, std::string observer,
                                   std::string encoded_request);
 
 }  // namespace cc::api

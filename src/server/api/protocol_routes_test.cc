@@ -18,7 +18,7 @@ TEST(ProtocolRoutes, AreAllListedForTheTestOfPermissions) {
   service::TestNode node;
   http::Router router;
   for (const Protocol* protocol : protocols())
-    protocol->add_routes(router, node.context(), {});
+    protocol->add_routes(router, node.services(), {});
   std::set<std::string> served, listed;
   for (const http::Router::Route& route : router.routes()) {
     // RoutePrefix adds each handler a second time, with two slashes.

@@ -35,7 +35,7 @@ std::string_view reason_phrase(unsigned status) {
 
 }  // namespace
 
-http::Response make_format_response(Format format) {
+http::Response make_empty_content_response(Format format) {
   http::Response response(200);
   mark_untrusted_content(response, media_type(format == Format::properties ? Format::text : format));
   return response;
@@ -43,7 +43,7 @@ http::Response make_format_response(Format format) {
 
 http::Response spring_error_response(const service::ServiceContext& services, const Error& error, const http::Request& request) {
   http::Response response = http::Response::error(error, request.request_id);  // sets status and headers
-  response.body(boost::json::serialize(boost::json::object{{"timestamp", format_time(services.clock.wall_time())},
+  response.set_body(boost::json::serialize(boost::json::object{{"timestamp", format_timestamp(services.clock.wall_time())},
                                                            {"status", response.status},
                                                            {"error", reason_phrase(response.status)},
                                                            {"message", error.message},
@@ -52,8 +52,8 @@ http::Response spring_error_response(const service::ServiceContext& services, co
 }
 
 http::Response raw_content_response(const ReleasePtr& release) {
-  http::Response response = make_format_response(release->format);
-  response.content(release);
+  http::Response response = make_empty_content_response(release->format);
+  response.set_release_body(release);
   return response;
 }
 

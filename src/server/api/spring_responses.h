@@ -12,7 +12,7 @@ namespace cc::api {
 http::Response spring_error_response(const service::ServiceContext& services, const Error& error, const http::Request& request);
 
 // 200 with the headers for a text in this format, and without a body. Browsers run no scripts in it.
-http::Response make_format_response(Format format);
+http::Response make_empty_content_response(Format format);
 // The same with the published content, unchanged.
 http::Response raw_content_response(const ReleasePtr& release);
 

@@ -28,20 +28,20 @@ class NodeBehind : public testing::Test {
   NodeBehind() { group.multi_node = true; }
 
   // This node follows node 2, which is in this site.
-  void follow(std::string site, consensus::Membership own = consensus::Membership::voter) {
+  void follow(std::string site, consensus::MemberType own = consensus::MemberType::voter) {
     group.status_hook = [site, own](consensus::Status& status) {
       status.role = consensus::Role::follower;
       status.leader_id = 2;
-      status.members = {{.id = 1, .address = "a:1", .membership = own},
-                        {.id = 2, .address = "b:1", .membership = consensus::Membership::voter, .site = site}};
+      status.members = {{.id = 1, .address = "a:1", .type = own},
+                        {.id = 2, .address = "b:1", .type = consensus::MemberType::voter, .site = site}};
     };
   }
   // Starts a publish, and returns when it waits for the leader.
   native::TestApi::PendingResponse publish_and_wait(const std::string& token) {
     group.hold_barriers = true;
-    group.barriers.clear();
-    auto publishing = api.start(Method::put, kConfig, "1", {}, token);
-    api.node.run_until([&] { return !group.barriers.empty() || publishing->done(); });
+    group.held_barriers.clear();
+    auto publishing = api.start_request(Method::put, kConfig, "1", {}, token);
+    api.node.run_until([&] { return !group.held_barriers.empty() || publishing->done(); });
     return publishing;
   }
 
@@ -67,7 +67,7 @@ TEST_F(NodeBehind, RefusesEveryChangeBeforeItLooksAtTheCredential) {
       "POST /openapi/{what...}", "DELETE /openapi/{what...}"};
   group.leaderless = true;
   http::Router router;
-  add_all_protocol_routes(router, api.node.context());
+  add_all_protocol_routes(router, api.node.services());
   std::set<std::string> served;
   for (const auto& [method, pattern] : router.routes()) {
     if (method == Method::get || method == Method::head) continue;
@@ -77,7 +77,7 @@ TEST_F(NodeBehind, RefusesEveryChangeBeforeItLooksAtTheCredential) {
       target.replace(at, target.find('}') + 1 - at, "1");
     const http::Response response = api.send(method, target, {}, {}, "Bearer made-at-another-node");
     if (response.status == 503) {
-      EXPECT_THAT(response.bytes(), HasReason("nothing_was_changed")) << name;
+      EXPECT_THAT(response.body(), HasReason("nothing_was_changed")) << name;
       EXPECT_EQ(response.header("Retry-After"), "1") << name;
     } else if (response.status != 501 && response.status != 405) {
       served.insert(name);
@@ -88,8 +88,8 @@ TEST_F(NodeBehind, RefusesEveryChangeBeforeItLooksAtTheCredential) {
 
 TEST_F(NodeBehind, AsksNoOtherNodeWhileItIsCurrent) {
   follow("");
-  EXPECT_EQ(publish_and_wait("admin")->value().status, 201u);
-  EXPECT_TRUE(group.barriers.empty());
+  EXPECT_EQ(publish_and_wait("admin")->wait_for_result().status, 201u);
+  EXPECT_TRUE(group.held_barriers.empty());
 }
 
 TEST_F(NodeBehind, DecidesByThePermissionsThatItHasWhenItHasCaughtUp) {
@@ -100,62 +100,62 @@ TEST_F(NodeBehind, DecidesByThePermissionsThatItHasWhenItHasCaughtUp) {
     const auto publishing = publish_and_wait(api.node.make_bearer_token("ann"));
     ASSERT_FALSE(publishing->done());
     api.node.change_grant("ann", publisher, revoke);
-    group.barriers.front()({});
-    EXPECT_EQ(publishing->value().status, revoke ? 403u : 201u);
+    group.held_barriers.front()({});
+    EXPECT_EQ(publishing->wait_for_result().status, revoke ? 403u : 201u);
   }
 }
 
 TEST_F(NodeBehind, AsksTheLeaderIfAnotherSiteCanHaveAcknowledgedAChange) {
   for (const bool by_name : {true, false}) {
-    by_name ? follow("paris") : follow("", consensus::Membership::observer);
+    by_name ? follow("paris") : follow("", consensus::MemberType::observer);
     const auto publishing = publish_and_wait("admin");
     ASSERT_FALSE(publishing->done());
-    group.barriers.front()({});
-    EXPECT_LT(publishing->value().status, 300u);
+    group.held_barriers.front()({});
+    EXPECT_LT(publishing->wait_for_result().status, 300u);
   }
 }
 
 TEST_F(NodeBehind, AsksTheLeaderOnlyOnceForAWriteOfConsul) {
   follow("paris");
   group.hold_barriers = true;
-  const auto writing = api.start(Method::put, "/v1/kv/dev/shop/default/a", "1", {}, "admin");
-  api.node.run_until([&] { return !group.barriers.empty() || writing->done(); });
-  ASSERT_EQ(group.barriers.size(), 1u);
-  group.barriers.front()({});
-  api.node.run_until([&] { return group.barriers.size() > 1 || writing->done(); });
-  ASSERT_EQ(group.barriers.size(), 1u);
-  EXPECT_EQ(writing->value().status, 200u);
+  const auto writing = api.start_request(Method::put, "/v1/kv/dev/shop/default/a", "1", {}, "admin");
+  api.node.run_until([&] { return !group.held_barriers.empty() || writing->done(); });
+  ASSERT_EQ(group.held_barriers.size(), 1u);
+  group.held_barriers.front()({});
+  api.node.run_until([&] { return group.held_barriers.size() > 1 || writing->done(); });
+  ASSERT_EQ(group.held_barriers.size(), 1u);
+  EXPECT_EQ(writing->wait_for_result().status, 200u);
 }
 
 TEST_F(NodeBehind, DoesNotKeepAClientThatAnotherNodeCanServe) {
   group.lease_expired = true;
   group.status_hook = [](consensus::Status& status) { status.left_behind = true; };
-  const http::Response rejection = publish_and_wait("admin")->value();
+  const http::Response rejection = publish_and_wait("admin")->wait_for_result();
   EXPECT_EQ(rejection.status, 503u);
-  EXPECT_THAT(rejection.bytes(), testing::AllOf(HasSubstr("node_left_behind"), HasReason("nothing_was_changed")));
+  EXPECT_THAT(rejection.body(), testing::AllOf(HasSubstr("node_left_behind"), HasReason("nothing_was_changed")));
 }
 
 TEST_F(NodeBehind, TellsItsReasonOnlyToCallersThatItKnows) {
   group.leaderless = true;
-  EXPECT_THAT(api.put(kConfig, "1").bytes(), HasSubstr("there is no leader"));
+  EXPECT_THAT(api.put(kConfig, "1").body(), HasSubstr("there is no leader"));
   for (const char* token : {"", "Bearer unknown"})
-    EXPECT_THAT(api.send(Method::put, kConfig, "1", {}, token).bytes(), HasSubstr("node_may_be_behind"));
+    EXPECT_THAT(api.send(Method::put, kConfig, "1", {}, token).body(), HasSubstr("node_may_be_behind"));
 }
 
 TEST_F(NodeBehind, LimitsTheBarriersThatWaitInTheLog) {
   group.lease_expired = true;
-  const std::vector<std::shared_ptr<const void>> waiting(20'000, api.node.context().barrier_refcount);
-  EXPECT_EQ(publish_and_wait("")->value().status, 503u);
-  EXPECT_TRUE(group.barriers.empty());
+  const std::vector<std::shared_ptr<const void>> waiting(20'000, api.node.services().barrier_refcount);
+  EXPECT_EQ(publish_and_wait("")->wait_for_result().status, 503u);
+  EXPECT_TRUE(group.held_barriers.empty());
 }
 
 TEST_F(NodeBehind, WaitsForNewUsersBeforeItRefusesALogin) {
   group.lease_expired = group.hold_barriers = true;
-  const auto login = api.start(Method::post, "/v1/login", R"({"username":"ann","password":"unknown here"})", {}, "");
-  api.node.run_until([&] { return !group.barriers.empty() || login->done(); });
-  ASSERT_EQ(group.barriers.size(), 1u);
-  group.barriers.front()(fail(Code::unavailable, "there is no leader"));
-  const http::Response rejection = login->value();
+  const auto login = api.start_request(Method::post, "/v1/login", R"({"username":"ann","password":"unknown here"})", {}, "");
+  api.node.run_until([&] { return !group.held_barriers.empty() || login->done(); });
+  ASSERT_EQ(group.held_barriers.size(), 1u);
+  group.held_barriers.front()(fail(Code::unavailable, "there is no leader"));
+  const http::Response rejection = login->wait_for_result();
   EXPECT_EQ(rejection.status, 401u);
   EXPECT_EQ(rejection.header("X-Config-Stale"), "true");
 }

@@ -12,7 +12,7 @@ namespace cc::api {
 inline constexpr std::string_view kSandboxHeaderLine = "Content-Security-Policy: sandbox\r\n";
 
 inline http::Response& mark_untrusted_content(http::Response& response, std::string_view content_type) {
-  return response.header("Content-Type", content_type).header_lines(kSandboxHeaderLine);
+  return response.add_header("Content-Type", content_type).add_header_lines(kSandboxHeaderLine);
 }
 
 }  // namespace cc::api

@@ -27,13 +27,13 @@ Result<> check_privileges(Connection& connection, const std::string& server) {
     return fail(
         errors::DatabaseCreateDenied{.server = server, .privilege = privilege, .user = row[4].as<std::string>()});
   }
-  TRYV(schema_version(connection));
+  TRYV(read_schema_version(connection));
   return {};
 }
 
 }  // namespace
 
-Result<std::string> check_access(const Options& options, const Clock& clock) {
+Result<std::string> check_access(const ArchiveOptions& options, const Clock& clock) {
   const CancellableDeadline limit{.expires_at = clock.now() + std::chrono::seconds(45), .stop_token = {}};
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, limit));
   std::string server = primary.server().to_string();

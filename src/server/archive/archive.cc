@@ -15,7 +15,7 @@
 #include "server/archive/logger.h"
 #include "server/archive/connection_pool.h"
 #include "server/archive/primary_connection.h"
-#include "server/archive/projection.h"
+#include "server/archive/archive_writer.h"
 #include "server/archive/queries.h"
 #include "server/archive/server_monitor.h"
 #include "store/state/feed/stall_detector.h"
@@ -37,7 +37,7 @@ Result<> validate_hosts(std::string_view hosts) {
 
 std::string_view to_string(ResultSource source) {
   switch (source) {
-    case ResultSource::node:
+    case ResultSource::local_node:
       return "node";
     case ResultSource::replica:
       return "replica";
@@ -81,11 +81,11 @@ struct Archive::Impl {
   std::optional<QueryResult<T>> query(const Deadline& deadline, const QueryFn& query_fn) {
     const LagMeasurement last_measurement = measurement();
     for (const std::size_t server : servers.select_read_servers(last_measurement.min_position)) {
-      const ServerState server_state = servers.states()[server];
+      const ServerState server_state = servers.server_states()[server];
       if (!last_measurement.is_same_cluster(server_state.position)) continue;
       auto result = pool.with_connection(server, make_deadline(deadline), [&](Connection& connection) -> Result<T> {
         connection.begin("REPEATABLE READ READ ONLY");
-        const auto position = read_position(connection);
+        const auto position = read_archive_position(connection);
         if (!position) return fail(errors::ArchiveGone{});
         TRY(T found, query_fn(connection, position->high_water_mark));
         connection.commit();
@@ -107,8 +107,8 @@ struct Archive::Impl {
 
   std::optional<state::FeedPosition> archived_position() const {
     const LagMeasurement last_measurement = measurement();
-    for (const ServerState& server : servers.states()) {
-      if (server.reachable && server.is_primary && last_measurement.is_same_cluster(server.position)) return server.position->complete;
+    for (const ServerState& server : servers.server_states()) {
+      if (server.reachable && server.is_primary && last_measurement.is_same_cluster(server.position)) return server.position->complete_up_to;
     }
     return std::nullopt;
   }
@@ -116,13 +116,13 @@ struct Archive::Impl {
   // The position of an archive that ends at `feed_position`. requires: `feed_mutex` is locked
   Result<ArchivePosition> make_position(const state::FeedPosition& feed_position) const {
     TRY(const state::FeedHead local, feed.read_head({}));
-    TRY(const state::FeedBatch missing, feed.read(feed_position, {.max_releases = 1}, {}));
-    ArchivePosition position{.cluster_id = local.cluster_id, .complete = feed_position, .high_water_mark = feed_position, .revision = local.revision};
+    TRY(const state::FeedBatch missing, feed.read_batch(feed_position, {.max_releases = 1}, {}));
+    ArchivePosition position{.cluster_id = local.cluster_id, .complete_up_to = feed_position, .high_water_mark = feed_position, .revision = local.revision};
     const auto mark_missing = [&](Revision revision) {
       if (revision != 0) position.revision = std::min(position.revision, revision - 1);
     };
     if (!missing.releases.empty()) mark_missing(missing.releases.front().release->revision);
-    for (const AuditRecord& record : missing.audits)
+    for (const AuditRecord& record : missing.audit_records)
       mark_missing(record.revision);
     return position;
   }
@@ -131,11 +131,11 @@ struct Archive::Impl {
   // records it. The state is the only one after a restart, or if only this node cannot reach the database.
   // requires: `feed_mutex` is locked
   Result<> estimate_position(const LagMeasurement& before, const LagMeasurement& now) {
-    const std::vector<ServerState> states = servers.states();
+    const std::vector<ServerState> states = servers.server_states();
     if (std::ranges::any_of(states, [](const ServerState& entry) { return entry.reachable && entry.is_primary; })) return {};
     const auto is_newer = [&](const state::FeedPosition& feed_position) {
-      const auto last = servers.last_position();
-      return !last || is_behind(last->complete, feed_position);
+      const auto last = servers.last_known_position();
+      return !last || is_behind(last->complete_up_to, feed_position);
     };
     // An unchanged record may be older than a loss of data that this node has seen.
     if ((before.cluster_id.empty() || now.min_position != before.min_position) && is_newer(now.min_position)) {
@@ -143,7 +143,7 @@ struct Archive::Impl {
       servers.record_position(recorded);
     }
     for (const ServerState& replica : states) {
-      if (replica.reachable && now.is_same_cluster(replica.position) && is_newer(replica.position->complete))
+      if (replica.reachable && now.is_same_cluster(replica.position) && is_newer(replica.position->complete_up_to))
         servers.record_position(*replica.position);
     }
     return {};
@@ -154,17 +154,17 @@ struct Archive::Impl {
     const std::lock_guard lock(feed_mutex);
     TRY(const state::FeedHead local, feed.read_head({}));
     if (local.cluster_id.empty()) return {};
-    LagMeasurement now{.cluster_id = local.cluster_id, .min_position = local.archived};
+    LagMeasurement now{.cluster_id = local.cluster_id, .min_position = local.archive_position};
     TRYV(estimate_position(measurement(), now));
-    const auto last = servers.last_position();
-    const state::FeedPosition feed_position = now.is_same_cluster(last) ? last->complete : state::FeedPosition();
-    TRY(const state::FeedBatch missing, feed.read(feed_position, {.max_releases = 1, .max_audits = 1}, {}));
+    const auto last = servers.last_known_position();
+    const state::FeedPosition feed_position = now.is_same_cluster(last) ? last->complete_up_to : state::FeedPosition();
+    TRY(const state::FeedBatch missing, feed.read_batch(feed_position, {.max_releases = 1, .max_audit_records = 1}, {}));
     Timestamp oldest = Timestamp::max();
     if (!missing.releases.empty()) oldest = missing.releases.front().committed_at;
-    if (!missing.audits.empty()) oldest = std::min(oldest, missing.audits.front().time);
+    if (!missing.audit_records.empty()) oldest = std::min(oldest, missing.audit_records.front().time);
     const bool behind = oldest != Timestamp::max();
     if (behind) now.lag = std::max(clock.wall_time() - oldest, std::chrono::milliseconds(0));
-    now.stalled = stall.is_stalled(feed_position, behind, clock.now());
+    now.stalled = stall.check_stalled(feed_position, behind, clock.now());
     const std::lock_guard measured_lock(measurement_mutex);
     measurement_ = std::move(now);
     return {};
@@ -178,19 +178,19 @@ struct Archive::Impl {
   mutable std::mutex measurement_mutex;
   LagMeasurement measurement_;  // guarded by measurement_mutex
   ServerMonitor servers;
-  Projection projection;
+  ArchiveWriter projection;
 };
 
 Archive::Archive(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Archive::~Archive() = default;
 
-Result<std::unique_ptr<Archive>> Archive::open(const Options& options, const Path& state_file, EventNotifier& commit_notifier,
+Result<std::unique_ptr<Archive>> Archive::open(const ArchiveOptions& options, const Path& state_file, EventNotifier& commit_notifier,
                                                const Clock& clock) {
   TRY(auto servers, parse_endpoints(options.hosts, options.port));
   PoolOptions pool{.servers = std::move(servers),
                    .connect_options = make_connect_options(options),
-                   .size = options.pool_size,
-                   .max_lifetime = options.max_lifetime};
+                   .max_connections = options.pool_size,
+                   .max_connection_lifetime = options.max_connection_lifetime};
   return std::unique_ptr<Archive>(new Archive(std::make_unique<Impl>(std::move(pool), state_file, commit_notifier, clock)));
 }
 
@@ -203,17 +203,17 @@ std::optional<state::FeedPosition> Archive::position() const {
 }
 
 ProjectionStatus Archive::status(Revision local_revision) const {
-  const Projection::Status written = impl_->projection.status();
+  const ArchiveWriter::Status written = impl_->projection.status();
   const ConnectionPool::Stats pool_stats = impl_->pool.stats();
   ProjectionStatus status{.is_writer = written.running,
                           .error = written.error,
-                          .batches = written.batches,
-                          .errors = written.errors,
-                          .connects = pool_stats.connects,
-                          .rewinds = written.regressions,
-                          .connections = {.open = pool_stats.open, .in_use = pool_stats.in_use}};
+                          .batch_count = written.batch_count,
+                          .error_count = written.error_count,
+                          .connect_count = pool_stats.connect_count,
+                          .rewind_count = written.position_regression_count,
+                          .connections = {.open = pool_stats.open_connections, .in_use = pool_stats.connections_in_use}};
   bool has_primary = false, checked = false;
-  const std::vector<ServerState> servers = impl_->servers.states();
+  const std::vector<ServerState> servers = impl_->servers.server_states();
   for (std::size_t i = 0; i < servers.size(); ++i) {
     const ServerState& server = servers[i];
     const Revision revision = server.position ? server.position->revision : 0;
@@ -227,7 +227,7 @@ ProjectionStatus Archive::status(Revision local_revision) const {
     has_primary = has_primary || (server.reachable && server.is_primary);
   }
   const Impl::LagMeasurement measurement = impl_->measurement();
-  if (const auto last = impl_->servers.last_position(); measurement.is_same_cluster(last)) status.revision = last->revision;
+  if (const auto last = impl_->servers.last_known_position(); measurement.is_same_cluster(last)) status.revision = last->revision;
   if (written.running && written.error.empty() && written.position) status.revision = written.position->revision;
   if (status.error.empty() && checked && !has_primary) status.error = "no primary of the archive is reachable";
   if (status.error.empty() && !written.running && measurement.stalled) status.error = state::kProjectionStalledMessage;
@@ -236,25 +236,25 @@ ProjectionStatus Archive::status(Revision local_revision) const {
   return status;
 }
 
-Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queries& local, const ConfigAddress& address,
+Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queries& local_queries, const ConfigAddress& address,
                                                    const PageRequest& page, const Deadline& deadline) {
   using Value = Page<ReleaseInfo>;
   TRY(const std::uint64_t before,
-      state::decode_numeric_cursor(page, state::kReleaseCursor, std::numeric_limits<std::int64_t>::max()));
+      state::decode_numeric_cursor(page, state::kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
   // The node knows which configs there are.
-  TRY(Value local_result, local.list_releases(address, page));
-  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  TRY(Value local_result, local_queries.list_releases(address, page));
+  TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
-        TRY(Value found, local.list_releases(address, page, feed_position.release_id));
-        if (!found.next.empty()) return found;
+        TRY(Value found, local_queries.list_releases(address, page, feed_position.release_id));
+        if (!found.next_cursor.empty()) return found;
         const std::uint64_t from = std::min(before, feed_position.release_id + 1);
         const std::size_t remaining = page.limit - found.items.size();
-        const auto older = query_history(connection, {address, first_release}, from, remaining + 1);
+        const auto older = query_releases(connection, {address, first_release}, from, remaining + 1);
         std::uint64_t last = from;
         for (const auto& entry : older) {
           if (found.items.size() == page.limit) {
-            found.next = state::encode_cursor(state::kReleaseCursor, std::to_string(last));
+            found.next_cursor = state::encode_cursor(state::kReleaseCursorKind, std::to_string(last));
             break;
           }
           found.items.push_back(entry.item);
@@ -263,14 +263,14 @@ Result<QueryResult<Page<ReleaseInfo>>> Archive::list_releases(const state::Queri
         return found;
       });
   if (result) return *result;
-  return QueryResult<Value>{.value = std::move(local_result), .source = ResultSource::node};
+  return QueryResult<Value>{.value = std::move(local_result), .source = ResultSource::local_node};
 }
 
-Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local, const ConfigAddress& address, ReleaseNumber release_number,
+Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local_queries, const ConfigAddress& address, ReleaseNumber release_number,
                                             const Deadline& deadline) {
-  auto local_result = local.get_release(address, release_number);
+  auto local_result = local_queries.get_release(address, release_number);
   if (local_result || local_result.error().code != Code::not_found) return make_local_result(std::move(local_result));
-  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<ReleasePtr>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
         return query_release(connection, {address, first_release}, release_number);
@@ -282,26 +282,26 @@ Result<QueryResult<ReleasePtr>> Archive::get_release(const state::Queries& local
   return *result;
 }
 
-Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::Queries& local, const AuditFilter& filter,
+Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::Queries& local_queries, const AuditFilter& filter,
                                                  const PageRequest& page, const Deadline& deadline) {
   using Value = Page<AuditRecord>;
   TRY(const std::uint64_t before,
-      state::decode_numeric_cursor(page, state::kAuditCursor, std::numeric_limits<std::int64_t>::max()));
+      state::decode_numeric_cursor(page, state::kAuditCursorKind, std::numeric_limits<std::int64_t>::max()));
   std::optional<Error> local_error;
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition& feed_position) -> Result<Value> {
-        auto latest = local.list_audit_records(filter, page, feed_position.audit_id);
+        auto latest = local_queries.list_audit_records(filter, page, feed_position.audit_id);
         if (!latest) {
           local_error = latest.error();
           return Value();
         }
         Value found = *std::move(latest);
-        if (!found.next.empty()) return found;
+        if (!found.next_cursor.empty()) return found;
         const std::uint64_t from = std::min(before, feed_position.audit_id + 1);
         std::uint64_t last = from;
-        for (AuditRecord& entry : query_audit(connection, filter, from, page.limit - found.items.size() + 1)) {
+        for (AuditRecord& entry : query_audit_records(connection, filter, from, page.limit - found.items.size() + 1)) {
           if (found.items.size() == page.limit) {
-            found.next = state::encode_cursor(state::kAuditCursor, std::to_string(last));
+            found.next_cursor = state::encode_cursor(state::kAuditCursorKind, std::to_string(last));
             break;
           }
           last = entry.id;
@@ -311,14 +311,14 @@ Result<QueryResult<Page<AuditRecord>>> Archive::list_audit_records(const state::
       });
   if (local_error) return fail(*std::move(local_error));
   if (result) return *result;
-  return make_local_result(local.list_audit_records(filter, page));
+  return make_local_result(local_queries.list_audit_records(filter, page));
 }
 
-Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local, const ConfigAddress& address, Revision revision,
+Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local_queries, const ConfigAddress& address, Revision revision,
                                          const Deadline& deadline) {
-  TRY(ReleasePtr local_result, local.get_gray_content(address, revision));
+  TRY(ReleasePtr local_result, local_queries.get_gray_content(address, revision));
   if (local_result) return local_result;
-  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<ReleasePtr>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<ReleasePtr> {
         return query_gray_content(connection, {address, first_release}, revision);
@@ -329,12 +329,12 @@ Result<ReleasePtr> Archive::get_gray_content(const state::Queries& local, const 
   return result->value;
 }
 
-Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Queries& local, const ConfigAddress& address,
+Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Queries& local_queries, const ConfigAddress& address,
                                                             ReleaseNumber first_release_number, ReleaseNumber last_release_number, const Deadline& deadline) {
   using Value = std::vector<GrayContentInfo>;
   constexpr std::size_t kLimit = 1000;
-  TRY(Value found, local.list_gray_contents(address));
-  TRY(const std::uint64_t first_release, local.get_first_release_id(address));
+  TRY(Value found, local_queries.list_gray_contents(address));
+  TRY(const std::uint64_t first_release, local_queries.get_first_release_id(address));
   const auto result =
       impl_->query<Value>(deadline, [&](Connection& connection, const state::FeedPosition&) -> Result<Value> {
         return query_gray_contents(connection, {address, first_release}, first_release_number, last_release_number, kLimit);
@@ -346,32 +346,32 @@ Result<std::vector<GrayContentInfo>> Archive::list_gray_contents(const state::Qu
   return found;
 }
 
-Result<Archive::VerifyResult> Archive::verify(const state::FeedPosition& after, const Deadline& deadline) {
-  TRY(const std::size_t server, impl_->servers.find_primary({}));
+Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& after, const Deadline& deadline) {
+  TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   const CancellableDeadline limit{.expires_at = impl_->clock.now() + deadline.remaining(), .stop_token = {}};
   return impl_->pool.with_connection(server, limit, [&](Connection& connection) -> Result<VerifyResult> {
     connection.begin("REPEATABLE READ READ ONLY");
-    const auto position = read_position(connection);
+    const auto position = read_archive_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
     if (position->is_rebuilding()) {
       return fail(errors::ArchiveRebuilding{});
     }
     const std::lock_guard lock(impl_->feed_mutex);
-    TRY(state::FeedBatch local, impl_->feed.read(after, {.include_gray_contents = true}, deadline));
+    TRY(state::FeedBatch local, impl_->feed.read_batch(after, {.include_gray_contents = true}, deadline));
     // Data that is not archived yet is no difference.
-    std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete.release_id; });
-    std::erase_if(local.audits, [&](const auto& entry) { return entry.id > position->complete.audit_id; });
-    VerifyResult result{.end_position = {.release_id = std::min(local.end_position.release_id, position->complete.release_id),
-                                .audit_id = std::min(local.end_position.audit_id, position->complete.audit_id)},
-                      .archive_position = position->complete,
-                      .releases = local.releases.size(),
-                      .audits = local.audits.size(),
+    std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
+    std::erase_if(local.audit_records, [&](const auto& entry) { return entry.id > position->complete_up_to.audit_id; });
+    VerifyResult result{.end_position = {.release_id = std::min(local.end_position.release_id, position->complete_up_to.release_id),
+                                .audit_id = std::min(local.end_position.audit_id, position->complete_up_to.audit_id)},
+                      .archive_position = position->complete_up_to,
+                      .release_count = local.releases.size(),
+                      .audit_record_count = local.audit_records.size(),
                       .mismatches = {},
                       .done = false};
-    result.done = result.end_position == position->complete || local.is_caught_up();
+    result.done = result.end_position == position->complete_up_to || local.is_caught_up();
     result.mismatches =
         find_mismatches(local.releases, query_release_range(connection, after.release_id, result.end_position.release_id));
-    const auto audit_mismatches = find_mismatches(local.audits, query_audit_range(connection, after.audit_id, result.end_position.audit_id));
+    const auto audit_mismatches = find_mismatches(local.audit_records, query_audit_range(connection, after.audit_id, result.end_position.audit_id));
     result.mismatches.insert(result.mismatches.end(), audit_mismatches.begin(), audit_mismatches.end());
     for (const auto& [content, status] : local.gray_contents) {
       if (content->revision > position->revision) continue;
@@ -389,7 +389,7 @@ Result<Archive::VerifyResult> Archive::verify(const state::FeedPosition& after, 
 
 Result<> Archive::for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor, bool require_complete,
                                   const Deadline& deadline) {
-  TRY(const std::size_t server, impl_->servers.find_primary({}));
+  TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   state::FeedHead local;
   {
     const std::lock_guard lock(impl_->feed_mutex);
@@ -398,10 +398,10 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
   const SteadyTime give_up_at = impl_->make_deadline(deadline).expires_at;
   for (bool is_ready = false; !is_ready;) {
     TRY(const auto position, impl_->pool.with_connection(server, impl_->make_deadline(deadline), [](Connection& connection) {
-      return Result<std::optional<ArchivePosition>>(read_position(connection));
+      return Result<std::optional<ArchivePosition>>(read_archive_position(connection));
     }));
     if (!position || position->cluster_id != local.cluster_id) return fail(errors::ArchiveNotCreated{});
-    is_ready = !require_complete || !is_behind(position->complete, local.position);
+    is_ready = !require_complete || !is_behind(position->complete_up_to, local.position);
     if (!is_ready && impl_->clock.now() >= give_up_at) return fail(errors::ArchiveNotComplete{});
     if (!is_ready) std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
@@ -426,11 +426,11 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
   return {};
 }
 
-Result<> Archive::rebuild(const Deadline& deadline) {
-  TRY(const std::size_t server, impl_->servers.find_primary({}));
+Result<> Archive::request_rebuild(const Deadline& deadline) {
+  TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   const CancellableDeadline limit{.expires_at = impl_->clock.now() + deadline.remaining(), .stop_token = {}};
   return impl_->pool.with_connection(server, limit, [&](Connection& connection) -> Result<> {
-    const auto position = read_position(connection);
+    const auto position = read_archive_position(connection);
     if (!position) return fail(errors::ArchiveNotCreated{});
     state::FeedHead latest;
     {

@@ -28,38 +28,38 @@
 
 namespace cc::archive {
 
-struct Options {
+struct ArchiveOptions {
   std::string hosts;  // comma-separated, each with or without a port
   std::uint16_t port = 5432;
-  std::string username, password, database, sslmode = "prefer", root_certificate;
+  std::string username, password, database, ssl_mode = "prefer", ca_file;
   std::size_t pool_size = 8;  // connections of this node to all servers
-  std::chrono::milliseconds max_lifetime{std::chrono::minutes(30)};
+  std::chrono::milliseconds max_connection_lifetime{std::chrono::minutes(30)};
 };
 
 // invalid_argument for an invalid list of hosts.
 Result<> validate_hosts(std::string_view hosts);
 
 // The source of an answer. Its newest part always comes from the node itself.
-enum class ResultSource { node, replica, primary };
+enum class ResultSource { local_node, replica, primary };
 std::string_view to_string(ResultSource source);
 
 template <class T>
 struct QueryResult {
   T value;
-  ResultSource source = ResultSource::node;
+  ResultSource source = ResultSource::local_node;
 };
 
 // Wraps an answer that comes from the node alone.
 template <class T>
 Result<QueryResult<T>> make_local_result(Result<T> result) {
   TRY(T value, std::move(result));
-  return QueryResult<T>{.value = std::move(value), .source = ResultSource::node};
+  return QueryResult<T>{.value = std::move(value), .source = ResultSource::local_node};
 }
 
 class Archive {
  public:
   // `state_file`: the node's state; `commit_notifier` is notified after each commit to it.
-  static Result<std::unique_ptr<Archive>> open(const Options& options, const Path& state_file, EventNotifier& commit_notifier,
+  static Result<std::unique_ptr<Archive>> open(const ArchiveOptions& options, const Path& state_file, EventNotifier& commit_notifier,
                                                const Clock& clock);
   ~Archive();
 
@@ -74,29 +74,29 @@ class Archive {
   // lag are measured from its last known position.
   ProjectionStatus status(Revision local_revision) const;
 
-  // Like state::Queries, including the complete history. `local` provides what is not archived yet. It provides
+  // Like state::Queries, including the complete history. `local_queries` provides what is not archived yet. It provides
   // everything if no reachable server has all history that this node may have deleted.
-  Result<QueryResult<Page<ReleaseInfo>>> list_releases(const state::Queries& local, const ConfigAddress& address, const PageRequest& page,
+  Result<QueryResult<Page<ReleaseInfo>>> list_releases(const state::Queries& local_queries, const ConfigAddress& address, const PageRequest& page,
                                             const Deadline& deadline);
-  Result<QueryResult<ReleasePtr>> get_release(const state::Queries& local, const ConfigAddress& address, ReleaseNumber release_number,
+  Result<QueryResult<ReleasePtr>> get_release(const state::Queries& local_queries, const ConfigAddress& address, ReleaseNumber release_number,
                                      const Deadline& deadline);
-  Result<QueryResult<Page<AuditRecord>>> list_audit_records(const state::Queries& local, const AuditFilter& filter,
+  Result<QueryResult<Page<AuditRecord>>> list_audit_records(const state::Queries& local_queries, const AuditFilter& filter,
                                           const PageRequest& page, const Deadline& deadline);
-  Result<ReleasePtr> get_gray_content(const state::Queries& local, const ConfigAddress& address, Revision revision,
+  Result<ReleasePtr> get_gray_content(const state::Queries& local_queries, const ConfigAddress& address, Revision revision,
                                   const Deadline& deadline);
   // From the archive: only those that are based on the releases `first_release_number` to `last_release_number`, and at most the newest 1000.
-  Result<std::vector<GrayContentInfo>> list_gray_contents(const state::Queries& local, const ConfigAddress& address, ReleaseNumber first_release_number,
+  Result<std::vector<GrayContentInfo>> list_gray_contents(const state::Queries& local_queries, const ConfigAddress& address, ReleaseNumber first_release_number,
                                                      ReleaseNumber last_release_number, const Deadline& deadline);
 
   // The result of comparing a part of this node's history with the archive.
   struct VerifyResult {
     state::FeedPosition end_position;               // end of this part; the next one continues there
     state::FeedPosition archive_position;             // the position of the archive
-    std::uint64_t releases = 0, audits = 0;  // numbers of compared items
+    std::uint64_t release_count = 0, audit_record_count = 0;  // numbers of compared items
     std::vector<std::string> mismatches;
     bool done = false;  // nothing is left to compare
   };
-  Result<VerifyResult> verify(const state::FeedPosition& after, const Deadline& deadline);
+  Result<VerifyResult> verify_batch(const state::FeedPosition& after, const Deadline& deadline);
 
   // Calls `visitor` for the releases and gray contents of the primary that are encrypted, or may have encrypted values.
   // Bytes that it changes are stored. Its first error ends that. With `require_complete`, it is unavailable unless the archive
@@ -105,7 +105,7 @@ class Archive {
 
   // Requests the leader to write everything again that the nodes still have. Data that only the archive has is kept.
   // Returns immediately.
-  Result<> rebuild(const Deadline& deadline);
+  Result<> request_rebuild(const Deadline& deadline);
 
  private:
   struct Impl;

@@ -41,13 +41,13 @@ void delete_rewritten_rows(Connection& connection, const std::string& table, con
 
 void insert_releases(Connection& connection, const std::vector<state::FeedRelease>& releases) {
   using state::FeedRelease;
-  BulkInsert insert("release");
+  BulkInsertBuilder insert("release");
   insert.add_column("id", releases, &FeedRelease::id)
       .add_column("key", releases, [](const FeedRelease& entry) { return entry.release->address_text; })
       .add_columns(state::kReleaseTable, releases,
                [](const FeedRelease& entry) -> const ReleaseInfo& { return *entry.release; })
       .add_column("content", releases, [](const FeedRelease& entry) { return Bytea{entry.release->content.unchecked_bytes()}; });
-  connection.execute(insert.insert_statement(), insert.values());
+  connection.execute(insert.insert_statement(), insert.params());
 }
 
 void put_configs(Connection& connection, const std::vector<state::FeedRelease>& releases) {
@@ -79,30 +79,30 @@ void put_configs(Connection& connection, const std::vector<state::FeedRelease>& 
 
 void put_gray_contents(Connection& connection, const std::vector<state::FeedGrayContent>& contents) {
   using Gray = state::FeedGrayContent;
-  BulkInsert insert("gray_content");
+  BulkInsertBuilder insert("gray_content");
   insert.add_column("key", contents, [](const Gray& entry) { return entry.content->address_text; })
       .add_columns(kGrayContentTable, contents, [](const Gray& entry) -> const ReleaseInfo& { return *entry.content; })
       .add_column("name", contents, [](const Gray& entry) { return entry.content->gray_name; })
       .add_column("status", contents, &Gray::status)
       .add_column("content", contents, [](const Gray& entry) { return Bytea{entry.content->content.unchecked_bytes()}; });
   connection.execute("DELETE FROM gray_content WHERE (key, revision) IN (SELECT * FROM unnest($1::text[], $2::bigint[]))",
-                 {insert.values()[0], insert.values()[1]});
-  connection.execute(insert.insert_statement(), insert.values());
+                 {insert.params()[0], insert.params()[1]});
+  connection.execute(insert.insert_statement(), insert.params());
 }
 
-void insert_audits(Connection& connection, const std::vector<AuditRecord>& audits) {
-  BulkInsert insert("audit");
-  insert.add_columns(state::kAuditTable, audits);
-  connection.execute(insert.insert_statement(), insert.values());
+void insert_audits(Connection& connection, const std::vector<AuditRecord>& audit_records) {
+  BulkInsertBuilder insert("audit");
+  insert.add_columns(state::kAuditTable, audit_records);
+  connection.execute(insert.insert_statement(), insert.params());
 }
 
 void replace_rows(Connection& connection, const auto& table, std::size_t key_columns, const auto& records) {
-  BulkInsert insert(table.name);
+  BulkInsertBuilder insert(table.name);
   insert.add_columns(table, records);
-  QueryParams keys = insert.values();
+  QueryParams keys = insert.params();
   keys.resize(key_columns);
   connection.execute(insert.delete_missing_statement(key_columns), keys);
-  connection.execute(insert.upsert_statement(key_columns), insert.values());
+  connection.execute(insert.upsert_statement(key_columns), insert.params());
 }
 
 void put_hierarchy(Connection& connection, const state::ConfigHierarchy& hierarchy) {
@@ -113,34 +113,34 @@ void put_hierarchy(Connection& connection, const state::ConfigHierarchy& hierarc
 
 }  // namespace
 
-std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const ArchivePosition& from, const state::FeedBatch& batch) {
-  ArchivePosition to = from;
-  to.complete = batch.end_position;
-  to.high_water_mark = {.release_id = std::max(from.high_water_mark.release_id, to.complete.release_id),
-                .audit_id = std::max(from.high_water_mark.audit_id, to.complete.audit_id)};
-  to.revision = std::max(from.revision, batch.revision);
+std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const ArchivePosition& expected_position, const state::FeedBatch& batch) {
+  ArchivePosition to = expected_position;
+  to.complete_up_to = batch.end_position;
+  to.high_water_mark = {.release_id = std::max(expected_position.high_water_mark.release_id, to.complete_up_to.release_id),
+                .audit_id = std::max(expected_position.high_water_mark.audit_id, to.complete_up_to.audit_id)};
+  to.revision = std::max(expected_position.revision, batch.revision);
 
   connection.begin();
   // A second writer waits here, and then finds that the position has changed.
   const auto updated = connection.execute(
       "UPDATE position SET release = $1, audit = $2, revision = $3, release_written = $4, audit_written = $5, "
       "written = now() WHERE release = $6 AND audit = $7 AND cluster_id = $8",
-      {std::to_string(to.complete.release_id), std::to_string(to.complete.audit_id), std::to_string(to.revision),
-       std::to_string(to.high_water_mark.release_id), std::to_string(to.high_water_mark.audit_id), std::to_string(from.complete.release_id),
-       std::to_string(from.complete.audit_id), from.cluster_id});
+      {std::to_string(to.complete_up_to.release_id), std::to_string(to.complete_up_to.audit_id), std::to_string(to.revision),
+       std::to_string(to.high_water_mark.release_id), std::to_string(to.high_water_mark.audit_id), std::to_string(expected_position.complete_up_to.release_id),
+       std::to_string(expected_position.complete_up_to.audit_id), expected_position.cluster_id});
   if (updated.affected_rows() != 1) {
     connection.rollback();
     return std::nullopt;
   }
-  ensure_partitions(connection, batch.audits);
+  ensure_partitions(connection, batch.audit_records);
   if (!batch.releases.empty()) {
-    delete_rewritten_rows(connection, "release", batch.releases, from.high_water_mark.release_id, [](const auto& entry) { return entry.id; });
+    delete_rewritten_rows(connection, "release", batch.releases, expected_position.high_water_mark.release_id, [](const auto& entry) { return entry.id; });
     insert_releases(connection, batch.releases);
     put_configs(connection, batch.releases);
   }
-  if (!batch.audits.empty()) {
-    delete_rewritten_rows(connection, "audit", batch.audits, from.high_water_mark.audit_id, [](const auto& entry) { return entry.id; });
-    insert_audits(connection, batch.audits);
+  if (!batch.audit_records.empty()) {
+    delete_rewritten_rows(connection, "audit", batch.audit_records, expected_position.high_water_mark.audit_id, [](const auto& entry) { return entry.id; });
+    insert_audits(connection, batch.audit_records);
   }
   if (!batch.gray_contents.empty()) put_gray_contents(connection, batch.gray_contents);
   if (batch.hierarchy) put_hierarchy(connection, *batch.hierarchy);
@@ -148,15 +148,15 @@ std::optional<ArchivePosition> BatchWriter::write(Connection& connection, const 
   return to;
 }
 
-void BatchWriter::ensure_partitions(Connection& connection, const std::vector<AuditRecord>& audits) {
+void BatchWriter::ensure_partitions(Connection& connection, const std::vector<AuditRecord>& audit_records) {
   std::set<std::string> created;  // not committed yet
-  for (const AuditRecord& record : audits) {
+  for (const AuditRecord& record : audit_records) {
     const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(record.time));
     const std::chrono::year_month month = day.year() / day.month();
     const std::string name = partition_name(month);
-    if (partitions_.contains(name) || created.contains(name)) continue;
+    if (known_partitions_.contains(name) || created.contains(name)) continue;
     if (has_table(connection, name)) {
-      partitions_.insert(name);
+      known_partitions_.insert(name);
     } else {
       create_partition(connection, month);
       created.insert(name);

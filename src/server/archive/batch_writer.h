@@ -13,15 +13,15 @@ namespace cc::archive {
 
 class BatchWriter {
  public:
-  // Writes one batch in one transaction, which also moves the position from `from` to the end of the batch. Returns
-  // the new position. Returns nothing, and changes nothing, if the position is not `from` because another node has
+  // Writes one batch in one transaction, which also moves the position from `expected_position` to the end of the batch. Returns
+  // the new position. Returns nothing, and changes nothing, if the position is not `expected_position` because another node has
   // written. Throws.
-  std::optional<ArchivePosition> write(Connection& connection, const ArchivePosition& from, const state::FeedBatch& batch);
+  std::optional<ArchivePosition> write(Connection& connection, const ArchivePosition& expected_position, const state::FeedBatch& batch);
 
  private:
-  void ensure_partitions(Connection& connection, const std::vector<AuditRecord>& audits);
+  void ensure_partitions(Connection& connection, const std::vector<AuditRecord>& audit_records);
 
-  std::set<std::string> partitions_;  // known to exist
+  std::set<std::string> known_partitions_;  // known to exist
 };
 
 }  // namespace cc::archive

@@ -6,11 +6,11 @@
 
 namespace cc::archive {
 
-std::string BulkInsert::insert_statement() const {
+std::string BulkInsertBuilder::insert_statement() const {
   std::vector<std::string> selected;
   selected.reserve(columns_.size());
   for (const Column& column : columns_) {
-    selected.push_back(column.is_time
+    selected.push_back(column.is_timestamp
                            ? fmt::format("'epoch'::timestamptz + t.{} * interval '1 millisecond'", column.name)
                            : fmt::format("t.{}", column.name));
   }
@@ -18,29 +18,29 @@ std::string BulkInsert::insert_statement() const {
                      fmt::join(selected, ", "), unnest_expression(columns_.size()));
 }
 
-std::string BulkInsert::upsert_statement(std::size_t key_columns) const {
+std::string BulkInsertBuilder::upsert_statement(std::size_t key_column_count) const {
   std::vector<std::string> updates;
-  for (const Column& column : std::span(columns_).subspan(key_columns))
+  for (const Column& column : std::span(columns_).subspan(key_column_count))
     updates.push_back(fmt::format("{0} = excluded.{0}", column.name));
   return fmt::format("{} ON CONFLICT ({}) DO UPDATE SET {} WHERE {}.revision <> excluded.revision", insert_statement(),
-                     column_names(key_columns), fmt::join(updates, ", "), table_);
+                     column_names(key_column_count), fmt::join(updates, ", "), table_);
 }
 
-std::string BulkInsert::delete_missing_statement(std::size_t key_columns) const {
-  return fmt::format("DELETE FROM {} WHERE ({}) NOT IN (SELECT * FROM {})", table_, column_names(key_columns),
-                     unnest_expression(key_columns));
+std::string BulkInsertBuilder::delete_missing_statement(std::size_t key_column_count) const {
+  return fmt::format("DELETE FROM {} WHERE ({}) NOT IN (SELECT * FROM {})", table_, column_names(key_column_count),
+                     unnest_expression(key_column_count));
 }
 
-std::string BulkInsert::column_names(std::size_t count) const {
+std::string BulkInsertBuilder::column_names(std::size_t column_count) const {
   std::string list;
-  for (std::size_t i = 0; i < count; ++i)
+  for (std::size_t i = 0; i < column_count; ++i)
     list += fmt::format("{}{}", i == 0 ? "" : ", ", columns_[i].name);
   return list;
 }
 
-std::string BulkInsert::unnest_expression(std::size_t count) const {
+std::string BulkInsertBuilder::unnest_expression(std::size_t column_count) const {
   std::string list;
-  for (std::size_t i = 0; i < count; ++i)
+  for (std::size_t i = 0; i < column_count; ++i)
     list += fmt::format("{}${}::{}[]", i == 0 ? "" : ", ", i + 1, columns_[i].type);
   return fmt::format("unnest({})", list);
 }

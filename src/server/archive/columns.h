@@ -29,42 +29,42 @@ template <class T>
 struct SqlTraits;
 template <>
 struct SqlTraits<std::string> {
-  static constexpr std::string_view kType = "text";
+  static constexpr std::string_view kSqlType = "text";
   static std::string to_sql(const std::string& value) { return sanitize_text(value); }
-  static std::string parse(const pqxx::field& field) { return field.as<std::string>(); }
+  static std::string from_sql(const pqxx::field& field) { return field.as<std::string>(); }
 };
 template <std::integral Number>
 struct SqlTraits<Number> {
-  static constexpr std::string_view kType = std::same_as<Number, bool> ? "boolean" : "bigint";
+  static constexpr std::string_view kSqlType = std::same_as<Number, bool> ? "boolean" : "bigint";
   static std::string to_sql(Number value) { return fmt::to_string(value); }
-  static Number parse(const pqxx::field& field) { return field.as<Number>(); }
+  static Number from_sql(const pqxx::field& field) { return field.as<Number>(); }
 };
 template <>
 struct SqlTraits<Format> {
-  static constexpr std::string_view kType = "text";
+  static constexpr std::string_view kSqlType = "text";
   static std::string to_sql(Format value) { return std::string(to_string(value)); }
-  static Format parse(const pqxx::field& field) { return parse_format(field.c_str()).value_or(Format::text); }
+  static Format from_sql(const pqxx::field& field) { return parse_format(field.c_str()).value_or(Format::text); }
 };
 // Milliseconds, which the statements convert from and to timestamptz.
 template <>
 struct SqlTraits<Timestamp> {
-  static constexpr std::string_view kType = "bigint";
+  static constexpr std::string_view kSqlType = "bigint";
   static std::string to_sql(Timestamp value) { return fmt::to_string(value.time_since_epoch().count()); }
-  static Timestamp parse(const pqxx::field& field) { return Timestamp(std::chrono::milliseconds(field.as<std::int64_t>())); }
+  static Timestamp from_sql(const pqxx::field& field) { return Timestamp(std::chrono::milliseconds(field.as<std::int64_t>())); }
 };
 template <class T>
 struct SqlTraits<std::optional<T>> {
-  static constexpr std::string_view kType = SqlTraits<T>::kType;
+  static constexpr std::string_view kSqlType = SqlTraits<T>::kSqlType;
   static std::optional<std::string> to_sql(const std::optional<T>& value) {
     return value ? std::optional(SqlTraits<T>::to_sql(*value)) : std::nullopt;
   }
-  static std::optional<T> parse(const pqxx::field& field) {
-    return field.is_null() ? std::nullopt : std::optional(SqlTraits<T>::parse(field));
+  static std::optional<T> from_sql(const pqxx::field& field) {
+    return field.is_null() ? std::nullopt : std::optional(SqlTraits<T>::from_sql(field));
   }
 };
 template <>
 struct SqlTraits<Bytea> {
-  static constexpr std::string_view kType = "bytea";
+  static constexpr std::string_view kSqlType = "bytea";
 };
 
 // The content of a gray release, without its key, name and status.
@@ -73,15 +73,15 @@ inline constexpr auto kGrayContentTable = state::make_partial_table<ReleaseInfo>
     state::column("base_version", &ReleaseInfo::number), state::column("format", &ReleaseInfo::format),
     state::column("secret", &ReleaseInfo::secret), state::column("md5", &ReleaseInfo::md5),
     state::column("sha256", &ReleaseInfo::sha256), state::column("author", &ReleaseInfo::author),
-    state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::time),
-    state::column("size", &ReleaseInfo::size), state::column("change_request", &ReleaseInfo::change_request),
-    state::column("source", &ReleaseInfo::source));
+    state::column("comment", &ReleaseInfo::comment), state::column("time", &ReleaseInfo::published_at),
+    state::column("size", &ReleaseInfo::size_bytes), state::column("change_request", &ReleaseInfo::change_request_id),
+    state::column("source", &ReleaseInfo::source_json));
 
 // The list after SELECT from which read_row() reads.
 template <class Table>
 std::string build_select_list(const Table& table) {
   std::string list;
-  table.for_each([&](const auto& column) {
+  table.for_each_column([&](const auto& column) {
     constexpr bool kIsTime = std::same_as<decltype(column.member), Timestamp Table::Record::*>;
     if (!list.empty()) list += ", ";
     list += kIsTime ? fmt::format("(extract(epoch FROM {0}) * 1000)::bigint AS {0}_ms", column.name)
@@ -95,21 +95,21 @@ template <class Table>
 Table::Record read_row(const Table& table, const pqxx::row& row) {
   typename Table::Record record;
   pqxx::row::size_type index = 0;
-  table.for_each([&](const auto& column) {
+  table.for_each_column([&](const auto& column) {
     auto& member = record.*column.member;
-    member = SqlTraits<std::remove_cvref_t<decltype(member)>>::parse(row[index++]);
+    member = SqlTraits<std::remove_cvref_t<decltype(member)>>::from_sql(row[index++]);
   });
   return record;
 }
 
 // One INSERT for many rows, with an array for each column. Not COPY: a leader that hangs during it would lock the
 // position forever, because PostgreSQL has no time limit for that.
-class BulkInsert {
+class BulkInsertBuilder {
  public:
-  explicit BulkInsert(std::string_view table) : table_(table) {}
+  explicit BulkInsertBuilder(std::string_view table) : table_(table) {}
 
   // Adds a column. `get_value` returns its value for an item.
-  BulkInsert& add_column(std::string_view name, const auto& items, const auto& get_value) {
+  BulkInsertBuilder& add_column(std::string_view name, const auto& items, const auto& get_value) {
     using Value = std::remove_cvref_t<decltype(std::invoke(get_value, *items.begin()))>;
     ArrayLiteralBuilder array;
     for (const auto& item : items) {
@@ -120,37 +120,37 @@ class BulkInsert {
         text ? array.add(*text) : array.add_null();
       }
     }
-    columns_.push_back({.name = name, .type = SqlTraits<Value>::kType, .is_time = std::same_as<Value, Timestamp>});
-    values_.push_back(array.finish());
+    columns_.push_back({.name = name, .type = SqlTraits<Value>::kSqlType, .is_timestamp = std::same_as<Value, Timestamp>});
+    params_.push_back(array.finish());
     return *this;
   }
   // Adds all columns of the table. `get_record` returns a reference to the record of an item.
   template <class GetRecord = std::identity>
-  BulkInsert& add_columns(const auto& table, const auto& items, const GetRecord& get_record = {}) {
-    table.for_each([&](const auto& column) {
+  BulkInsertBuilder& add_columns(const auto& table, const auto& items, const GetRecord& get_record = {}) {
+    table.for_each_column([&](const auto& column) {
       add_column(column.name, items, [&](const auto& item) -> const auto& { return get_record(item).*column.member; });
     });
     return *this;
   }
 
   std::string insert_statement() const;
-  // The same, but it updates a row that has the values of the first `key_columns` columns and another `revision`.
-  std::string upsert_statement(std::size_t key_columns) const;
-  // Deletes the rows whose first `key_columns` columns are not among the values. Takes only these values.
-  std::string delete_missing_statement(std::size_t key_columns) const;
-  const QueryParams& values() const { return values_; }
+  // The same, but it updates a row that has the values of the first `key_column_count` columns and another `revision`.
+  std::string upsert_statement(std::size_t key_column_count) const;
+  // Deletes the rows whose first `key_column_count` columns are not among the values. Takes only these values.
+  std::string delete_missing_statement(std::size_t key_column_count) const;
+  const QueryParams& params() const { return params_; }
 
  private:
   struct Column {
     std::string_view name, type;
-    bool is_time = false;
+    bool is_timestamp = false;
   };
-  std::string column_names(std::size_t count) const;   // of the first columns
-  std::string unnest_expression(std::size_t count) const;  // their values as a table
+  std::string column_names(std::size_t column_count) const;   // of the first columns
+  std::string unnest_expression(std::size_t column_count) const;  // their values as a table
 
   std::string_view table_;
   std::vector<Column> columns_;
-  QueryParams values_;
+  QueryParams params_;
 };
 
 }  // namespace cc::archive

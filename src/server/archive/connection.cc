@@ -48,8 +48,8 @@ std::string build_connection_string(const Endpoint& server, const ConnectOptions
       "host={} port={} user={} dbname={} sslmode={} application_name=config-center client_encoding=UTF8 "
       "connect_timeout={} tcp_user_timeout=5000 keepalives_idle=5 keepalives_interval=2 keepalives_count=3",
       quote_libpq_value(server.host), server.port, quote_libpq_value(options.username), quote_libpq_value(options.database),
-      quote_libpq_value(options.sslmode), options.connect_timeout_seconds);
-  if (!options.root_certificate.empty()) conninfo += " sslrootcert=" + quote_libpq_value(options.root_certificate);
+      quote_libpq_value(options.ssl_mode), options.connect_timeout_seconds);
+  if (!options.ca_file.empty()) conninfo += " sslrootcert=" + quote_libpq_value(options.ca_file);
   if (!options.password.empty()) conninfo += " password=" + quote_libpq_value(options.password);
   return conninfo;
 }
@@ -71,12 +71,12 @@ std::string Endpoint::to_string() const {
   return format_host_and_port(host, port);
 }
 
-Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t port) {
+Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t default_port) {
   std::vector<Endpoint> servers;
   for (const std::string_view part : split(hosts, ',')) {
     const std::string_view text = trim(part);
     if (text.empty()) return fail(errors::DatabaseHostEmpty{});
-    Endpoint server{.host = std::string(text), .port = port};
+    Endpoint server{.host = std::string(text), .port = default_port};
     const bool bare_ipv6 = std::ranges::count(text, ':') > 1 && !text.starts_with('[');
     if (text.contains(':') && !bare_ipv6) {
       TRY(const HostAndPort parsed, parse_host_and_port(text));
@@ -99,36 +99,36 @@ Connection::Connection(const Endpoint& server, const ConnectOptions& options) : 
   session_ = std::make_unique<pqxx::nontransaction>(connection_);
 }
 
-pqxx::result Connection::execute(const std::string& sql, const QueryParams& values) {
-  if (in_transaction_) return execute_raw(sql, values);
+pqxx::result Connection::execute(const std::string& sql, const QueryParams& params) {
+  if (in_transaction_) return execute_raw(sql, params);
   begin();
-  pqxx::result result = execute_raw(sql, values);
+  pqxx::result result = execute_raw(sql, params);
   commit();
   return result;
 }
 
-pqxx::result Connection::execute_raw(const std::string& sql, const QueryParams& values) {
-  if (values.empty()) return session_->exec(sql);
+pqxx::result Connection::execute_raw(const std::string& sql, const QueryParams& params) {
+  if (params.empty()) return session_->exec(sql);
 #if PQXX_VERSION_MAJOR < 7
-  return session_->exec_params(sql, pqxx::prepare::make_dynamic_params(values));
+  return session_->exec_params(sql, pqxx::prepare::make_dynamic_params(params));
 #else
   pqxx::params all;
-  all.append_multi(values);
+  all.append_multi(params);
   return session_->exec(sql, all);
 #endif
 }
 
-void Connection::begin_transaction(std::string_view isolation, std::string_view timeout_settings) {
-  execute_raw(fmt::format("BEGIN ISOLATION LEVEL {}; {}; {}", isolation, kTransactionSettings, timeout_settings), {});
+void Connection::begin_transaction(std::string_view isolation_level, std::string_view timeout_settings) {
+  execute_raw(fmt::format("BEGIN ISOLATION LEVEL {}; {}; {}", isolation_level, kTransactionSettings, timeout_settings), {});
   in_transaction_ = true;
 }
 
-void Connection::begin(std::string_view isolation) {
-  begin_transaction(isolation, kShortTimeouts);
+void Connection::begin(std::string_view isolation_level) {
+  begin_transaction(isolation_level, kShortTimeouts);
 }
 
-void Connection::begin_without_timeout(std::string_view isolation) {
-  begin_transaction(isolation, kLongTimeouts);
+void Connection::begin_without_timeout(std::string_view isolation_level) {
+  begin_transaction(isolation_level, kLongTimeouts);
   if (connection_.server_version() >= kMinVersionWithTransactionTimeout) execute("SET LOCAL transaction_timeout = 0");
 }
 
@@ -145,7 +145,7 @@ void Connection::rollback() {
 // An idle server sends only the end of the connection and changes of its settings. In both cases a new connection is
 // fine.
 bool Connection::is_closed() const {
-  ::pollfd poll_fd{.fd = socket(), .events = POLLIN | POLLRDHUP, .revents = 0};
+  ::pollfd poll_fd{.fd = socket_fd(), .events = POLLIN | POLLRDHUP, .revents = 0};
   return ::poll(&poll_fd, 1, 0) != 0;
 }
 

@@ -1,4 +1,4 @@
-// One connection to PostgreSQL. Inside src/server/archive, errors are exceptions of libpqxx; catch_exceptions() converts them to
+// One connection to PostgreSQL. Inside src/server/archive, errors are exceptions of libpqxx; catch_postgres_errors() converts them to
 // Errors at the border of the folder.
 #pragma once
 
@@ -26,13 +26,13 @@ struct Endpoint {
 
   std::string to_string() const;
 };
-// Parses "db1,db2:5433,[::1]:5432"; `port` is the default. invalid_argument for an empty or invalid host.
-Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t port);
+// Parses "db1,db2:5433,[::1]:5432"; `default_port` is the default. invalid_argument for an empty or invalid host.
+Result<std::vector<Endpoint>> parse_endpoints(std::string_view hosts, std::uint16_t default_port);
 
 struct ConnectOptions {
   std::string username, password, database;
-  std::string sslmode = "prefer";  // as in libpq
-  std::string root_certificate;    // a file, or empty
+  std::string ssl_mode = "prefer";  // as in libpq
+  std::string ca_file;    // a file, or empty
   int connect_timeout_seconds = 2;         // seconds
 };
 
@@ -51,25 +51,25 @@ class Connection {
   // Throws an exception after at most two seconds.
   Connection(const Endpoint& server, const ConnectOptions& options);
 
-  // Runs one statement, in the open transaction or in its own. `values` are $1, $2, … Names without a schema are those
+  // Runs one statement, in the open transaction or in its own. `params` are $1, $2, … Names without a schema are those
   // of the schema config_center.
-  pqxx::result execute(const std::string& sql, const QueryParams& values = {});
-  // `isolation`: "REPEATABLE READ READ ONLY". The server ends the transaction if it is idle for five seconds.
-  void begin(std::string_view isolation = "READ COMMITTED");
+  pqxx::result execute(const std::string& sql, const QueryParams& params = {});
+  // `isolation_level`: "REPEATABLE READ READ ONLY". The server ends the transaction if it is idle for five seconds.
+  void begin(std::string_view isolation_level = "READ COMMITTED");
   // The same without a time limit, for a dump or a restore.
-  void begin_without_timeout(std::string_view isolation = "READ COMMITTED");
+  void begin_without_timeout(std::string_view isolation_level = "READ COMMITTED");
   void commit();
   void rollback();
 
   // For an idle connection: whether the server has closed it or has announced that.
   bool is_closed() const;
 
-  int socket() const { return connection_.sock(); }
+  int socket_fd() const { return connection_.sock(); }
   SteadyTime opened_at() const { return opened_at_; }
 
  private:
-  void begin_transaction(std::string_view isolation, std::string_view timeout_settings);
-  pqxx::result execute_raw(const std::string& sql, const QueryParams& values);
+  void begin_transaction(std::string_view isolation_level, std::string_view timeout_settings);
+  pqxx::result execute_raw(const std::string& sql, const QueryParams& params);
 
   pqxx::connection connection_;
   std::unique_ptr<pqxx::nontransaction> session_;
@@ -105,11 +105,11 @@ Error exception_to_error(const std::exception& exception, const std::string& ser
 // `errors`: why each server is not the primary.
 Error no_primary_error(const std::vector<Error>& errors);
 
-// Runs `body`, which returns a Result, and converts exceptions of libpqxx to Errors. `server_name`: the server.
-template <class Body>
-auto catch_exceptions(const std::string& server_name, Body&& body) -> decltype(body()) {
+// Runs `operation`, which returns a Result, and converts exceptions of libpqxx to Errors. `server_name`: the server.
+template <class Operation>
+auto catch_postgres_errors(const std::string& server_name, Operation&& operation) -> decltype(operation()) {
   try {
-    return body();
+    return operation();
   } catch (const std::exception& exception) {
     return fail(exception_to_error(exception, server_name));
   }

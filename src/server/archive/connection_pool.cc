@@ -11,66 +11,66 @@ ConnectionPool::ConnectionPool(PoolOptions options, const Clock& clock) : option
 
 ConnectionPool::~ConnectionPool() = default;
 
-ConnectionPool::Lease ConnectionPool::acquire(std::size_t server, const CancellableDeadline& deadline) {
-  std::unique_ptr<Connection> connection = reserve_slot(server, deadline);
+ConnectionPool::Lease ConnectionPool::acquire(std::size_t server_index, const CancellableDeadline& deadline) {
+  std::unique_ptr<Connection> connection = reserve_slot(server_index, deadline);
   if (!connection) {
     try {
-      connection = std::make_unique<Connection>(options_.servers[server], options_.connect_options);
+      connection = std::make_unique<Connection>(options_.servers[server_index], options_.connect_options);
     } catch (...) {
-      release(server, nullptr);
+      release(server_index, nullptr);
       throw;
     }
   }
-  return {*this, server, std::move(connection), deadline};
+  return {*this, server_index, std::move(connection), deadline};
 }
 
 // Returns null if a new connection may be opened.
-std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server, const CancellableDeadline& deadline) {
+std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_index, const CancellableDeadline& deadline) {
   std::unique_lock lock(mutex_);
-  const auto has_capacity = [&] { return in_use_ < options_.size; };
+  const auto has_capacity = [&] { return in_use_count_ < options_.max_connections; };
   const bool found = released_.wait_for(lock, deadline.stop_token, deadline.expires_at - clock_.now(), has_capacity);
   if (!found) {
-    throw PoolExhaustedError(errors::DatabasePoolExhausted{.size = options_.size});
+    throw PoolExhaustedError(errors::DatabasePoolExhausted{.size = options_.max_connections});
   }
-  ++in_use_;
+  ++in_use_count_;
   const SteadyTime now = clock_.now();
-  std::erase_if(idle_, [&](const IdleConnection& idle) {
-    return now - idle.connection->opened_at() > options_.max_lifetime || idle.connection->is_closed();
+  std::erase_if(idle_connections_, [&](const IdleConnection& idle) {
+    return now - idle.connection->opened_at() > options_.max_connection_lifetime || idle.connection->is_closed();
   });
-  if (const auto idle = std::ranges::find(idle_, server, &IdleConnection::server); idle != idle_.end()) {
+  if (const auto idle = std::ranges::find(idle_connections_, server_index, &IdleConnection::server_index); idle != idle_connections_.end()) {
     auto connection = std::move(idle->connection);
-    idle_.erase(idle);
+    idle_connections_.erase(idle);
     return connection;
   }
-  if (in_use_ + idle_.size() > options_.size) idle_.erase(idle_.begin());
-  ++connects_;
+  if (in_use_count_ + idle_connections_.size() > options_.max_connections) idle_connections_.erase(idle_connections_.begin());
+  ++connect_count_;
   return nullptr;
 }
 
-void ConnectionPool::release(std::size_t server, std::unique_ptr<Connection> connection) {
+void ConnectionPool::release(std::size_t server_index, std::unique_ptr<Connection> connection) {
   {
     const std::lock_guard lock(mutex_);
-    --in_use_;
-    if (connection && clock_.now() - connection->opened_at() <= options_.max_lifetime)
-      idle_.push_back({.server = server, .connection = std::move(connection)});
+    --in_use_count_;
+    if (connection && clock_.now() - connection->opened_at() <= options_.max_connection_lifetime)
+      idle_connections_.push_back({.server_index = server_index, .connection = std::move(connection)});
   }
   released_.notify_one();
 }
 
 ConnectionPool::Stats ConnectionPool::stats() const {
   const std::lock_guard lock(mutex_);
-  return {.open = idle_.size() + in_use_, .in_use = in_use_, .connects = connects_};
+  return {.open_connections = idle_connections_.size() + in_use_count_, .connections_in_use = in_use_count_, .connect_count = connect_count_};
 }
 
-ConnectionPool::Lease::Lease(ConnectionPool& owner, std::size_t server, std::unique_ptr<Connection> connection, const CancellableDeadline& deadline)
-    : owner_(owner), server_(server), connection_(std::move(connection)) {
-  watch_.emplace(owner.watchdog_, connection_->socket(), deadline.expires_at, deadline.stop_token);
+ConnectionPool::Lease::Lease(ConnectionPool& pool, std::size_t server_index, std::unique_ptr<Connection> connection, const CancellableDeadline& deadline)
+    : pool_(pool), server_index_(server_index), connection_(std::move(connection)) {
+  watchdog_guard_.emplace(pool.watchdog_, connection_->socket_fd(), deadline.expires_at, deadline.stop_token);
 }
 
 ConnectionPool::Lease::~Lease() {
-  watch_.reset();
+  watchdog_guard_.reset();
   if (!reusable_) connection_.reset();
-  owner_.release(server_, std::move(connection_));
+  pool_.release(server_index_, std::move(connection_));
 }
 
 }  // namespace cc::archive

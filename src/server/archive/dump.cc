@@ -33,19 +33,19 @@ std::string format_table_list(std::string_view prefix = {}) {
 }
 
 Result<ArchiveInfo> query_archive_info(Connection& connection, const Endpoint& server) {
-  ArchiveInfo out{.server = server.to_string()};
-  const auto position = read_position(connection);
+  ArchiveInfo out{.primary_endpoint = server.to_string()};
+  const auto position = read_archive_position(connection);
   if (has_table(connection, "position"))
     out.has_rows = connection.execute("SELECT EXISTS (SELECT FROM release) OR EXISTS (SELECT FROM audit)")[0][0].as<bool>();
   if (!position) return out;
   out.cluster_id = position->cluster_id;
   out.revision = position->revision;
-  out.position = position->complete;
+  out.position = position->complete_up_to;
   return out;
 }
 
 std::unexpected<Error> archive_exists_error(const ArchiveInfo& existing) {
-  return fail(errors::ArchiveExists{.server = existing.server, .revision = existing.revision});
+  return fail(errors::ArchiveExists{.server = existing.primary_endpoint, .revision = existing.revision});
 }
 
 bool can_rename_schema(Connection& connection) {
@@ -72,7 +72,7 @@ void rename_tables(Connection& connection, const std::string& prefix) {
 }
 
 // Makes the names of the tables available: drops an archive without rows, and renames any other.
-Result<RenamedArchive> rename_existing_archive(Connection& connection, const Endpoint& server, bool replace) {
+Result<RenamedArchive> rename_existing_archive(Connection& connection, const Endpoint& server, bool replace_existing) {
   if (!has_table(connection, "position")) return RenamedArchive();
   connection.execute(fmt::format("LOCK TABLE {} IN ACCESS EXCLUSIVE MODE", format_table_list()));
   TRY(const ArchiveInfo existing, query_archive_info(connection, server));
@@ -80,7 +80,7 @@ Result<RenamedArchive> rename_existing_archive(Connection& connection, const End
     connection.execute("DROP TABLE " + format_table_list());
     return RenamedArchive();
   }
-  if (!replace) return archive_exists_error(existing);
+  if (!replace_existing) return archive_exists_error(existing);
   const std::string before = "before_" + to_hex(random_bytes(4));
   if (can_rename_schema(connection)) {
     const std::string schema = "config_center_" + before;
@@ -93,7 +93,7 @@ Result<RenamedArchive> rename_existing_archive(Connection& connection, const End
 
 }  // namespace
 
-Result<ArchiveInfo> read_archive_info(const Options& options, const Clock& clock) {
+Result<ArchiveInfo> read_archive_info(const ArchiveOptions& options, const Clock& clock) {
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
   return primary.with_connection(query_deadline(clock), [&](Connection& connection) -> Result<ArchiveInfo> {
     connection.begin_without_timeout("REPEATABLE READ READ ONLY");  // at idle priority, even this may take some seconds
@@ -114,7 +114,7 @@ ArchiveSnapshot::~ArchiveSnapshot() = default;
 ArchiveSnapshot::ArchiveSnapshot(ArchiveSnapshot&&) noexcept = default;
 ArchiveSnapshot& ArchiveSnapshot::operator=(ArchiveSnapshot&&) noexcept = default;
 
-Result<ArchiveSnapshot> ArchiveSnapshot::acquire(const Options& options, const Clock& clock) {
+Result<ArchiveSnapshot> ArchiveSnapshot::acquire(const ArchiveOptions& options, const Clock& clock) {
   TRY(PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
   auto impl = std::make_unique<Impl>(Impl{.primary = std::move(primary), .clock = clock});
   const auto no_archive = [&] {
@@ -122,7 +122,7 @@ Result<ArchiveSnapshot> ArchiveSnapshot::acquire(const Options& options, const C
   };
   TRYV(impl->primary.with_connection(query_deadline(clock), [&](Connection& connection) -> Result<> {
     connection.begin_without_timeout();
-    TRY(const std::uint64_t version, schema_version(connection));
+    TRY(const std::uint64_t version, read_schema_version(connection));
     connection.commit();
     if (version == 0) return no_archive();
     connection.begin_without_timeout("REPEATABLE READ READ ONLY");
@@ -139,13 +139,13 @@ const ArchiveInfo& ArchiveSnapshot::info() const {
   return impl_->info;
 }
 
-Result<> ArchiveSnapshot::dump(const Path& path, const std::stop_token& stop) const {
+Result<> ArchiveSnapshot::write_dump(const Path& path, const std::stop_token& stop) const {
   return impl_->primary.with_connection(dump_deadline(impl_->clock, stop),
                              [&](Connection& connection) { return dump_rows(connection, path); });
 }
 
 // Temporary tables need no CREATE on the database, and are not sent to replicas.
-Result<> verify_dump(const Options& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop) {
+Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop) {
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock, stop)));
   return primary.with_connection(dump_deadline(clock, stop), [&](Connection& connection) -> Result<> {
     connection.begin_without_timeout();
@@ -154,27 +154,27 @@ Result<> verify_dump(const Options& options, const DumpSource& dump, const Clock
           .server = primary.server().to_string(), .database = options.database, .user = options.username});
     }
     connection.execute("SET LOCAL search_path = pg_temp");
-    TRYV(load_rows(connection, dump));
+    TRYV(restore_rows(connection, dump));
     connection.rollback();
     return {};
   });
 }
 
-Result<ArchiveInfo> check_restore_preconditions(const Options& options, bool replace, const Clock& clock) {
+Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing, const Clock& clock) {
   TRY(ArchiveInfo existing, read_archive_info(options, clock));
-  if (existing.has_rows && !replace) return archive_exists_error(existing);
+  if (existing.has_rows && !replace_existing) return archive_exists_error(existing);
   return existing;
 }
 
-Result<RestoreResult> restore_dump(const Options& options, const DumpSource& dump, bool replace, const Clock& clock) {
+Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing, const Clock& clock) {
   TRY(const PrimaryConnection primary, PrimaryConnection::connect(options, clock, query_deadline(clock)));
   auto restored = primary.with_connection(dump_deadline(clock), [&](Connection& connection) -> Result<RestoreResult> {
     RestoreResult out;
     connection.begin_without_timeout();
     lock_schema(connection);
-    TRY(out.previous_archive, rename_existing_archive(connection, primary.server(), replace));
+    TRY(out.previous_archive, rename_existing_archive(connection, primary.server(), replace_existing));
     create_schema(connection);
-    TRYV(load_rows(connection, dump));
+    TRYV(restore_rows(connection, dump));
     TRY(out.info, query_archive_info(connection, primary.server()));
     return out;
   });

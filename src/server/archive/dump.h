@@ -17,19 +17,19 @@ namespace cc::archive {
 
 // The position of an archive, as reported by its primary.
 struct ArchiveInfo {
-  std::string server;      // "10.0.0.11:5432"
+  std::string primary_endpoint;      // "10.0.0.11:5432"
   std::string cluster_id;  // empty: no node has created an archive there
   Revision revision = 0;   // complete up to this revision
   state::FeedPosition position;
   bool has_rows = false;  // whether it has releases or audit records
 };
-Result<ArchiveInfo> read_archive_info(const Options& options, const Clock& clock);
+Result<ArchiveInfo> read_archive_info(const ArchiveOptions& options, const Clock& clock);
 
 // A snapshot of the archive, held until it is dumped or discarded: later changes are not in the dump.
 class ArchiveSnapshot {
  public:
   // unavailable if there is no archive, or a newer version has written it. `clock` must outlive the snapshot.
-  static Result<ArchiveSnapshot> acquire(const Options& options, const Clock& clock);
+  static Result<ArchiveSnapshot> acquire(const ArchiveOptions& options, const Clock& clock);
   ~ArchiveSnapshot();
   ArchiveSnapshot(ArchiveSnapshot&&) noexcept;
   ArchiveSnapshot& operator=(ArchiveSnapshot&&) noexcept;
@@ -37,7 +37,7 @@ class ArchiveSnapshot {
   const ArchiveInfo& info() const;
 
   // Creates the file `path` with all rows of the archive's tables. unavailable once `stop` is requested.
-  Result<> dump(const Path& path, const std::stop_token& stop) const;
+  Result<> write_dump(const Path& path, const std::stop_token& stop) const;
 
  private:
   struct Impl;
@@ -52,7 +52,7 @@ struct DumpSource {
 
 // Restores the dump into temporary tables on the primary, and discards them. It neither changes nor locks the archive.
 // corruption if the dump is damaged; permission_denied without the privilege TEMPORARY on the database.
-Result<> verify_dump(const Options& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop);
+Result<> verify_dump(const ArchiveOptions& options, const DumpSource& dump, const Clock& clock, const std::stop_token& stop);
 
 // A previous archive that a restore has renamed. Both texts are empty if there was none.
 struct RenamedArchive {
@@ -63,11 +63,11 @@ struct RestoreResult {
   ArchiveInfo info;
   RenamedArchive previous_archive;
 };
-// Checks the conditions of restore_dump(): the database, and no existing archive unless `replace` is set
+// Checks the conditions of restore_dump(): the database, and no existing archive unless `replace_existing` is set
 // (already_exists).
-Result<ArchiveInfo> check_restore_preconditions(const Options& options, bool replace, const Clock& clock);
-// Restores the archive in one transaction: completely, or the database is unchanged. With `replace`, an existing
+Result<ArchiveInfo> check_restore_preconditions(const ArchiveOptions& options, bool replace_existing, const Clock& clock);
+// Restores the archive in one transaction: completely, or the database is unchanged. With `replace_existing`, an existing
 // archive is renamed, not deleted. Nodes may be running: they wait, and continue from the restored position.
-Result<RestoreResult> restore_dump(const Options& options, const DumpSource& dump, bool replace, const Clock& clock);
+Result<RestoreResult> restore_dump(const ArchiveOptions& options, const DumpSource& dump, bool replace_existing, const Clock& clock);
 
 }  // namespace cc::archive

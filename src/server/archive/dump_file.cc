@@ -68,7 +68,7 @@ Result<std::string> DumpReader::read_tagged_line(std::string_view tag) {
   return std::string(trim(std::string_view(line).substr(tag.size())));
 }
 
-Result<> DumpReader::finish() {
+Result<> DumpReader::verify_end() {
   if (gzgetc(file_.get()) >= 0) return corrupt_dump_error(errors::DumpTrailingData{});
   int error = Z_OK;
   gzerror(file_.get(), &error);

@@ -45,7 +45,7 @@ class DumpReader {
   // Reads a line that begins with this word, and returns what follows it.
   Result<std::string> read_tagged_line(std::string_view tag);
   // Checks that there is no further line, and the checksum.
-  Result<> finish();
+  Result<> verify_end();
 
  private:
   explicit DumpReader(GzipFile file) : file_(std::move(file)) {}

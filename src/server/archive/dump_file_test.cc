@@ -19,7 +19,7 @@ class DumpFile : public testing::Test {
     TRY(DumpReader reader, DumpReader::open(file));
     TRYV(reader.read_tagged_line("table"));
     TRYV(reader.read_line());
-    return reader.finish();
+    return reader.verify_end();
   }
 
   const TempDirectory directory;
@@ -31,7 +31,7 @@ TEST_F(DumpFile, ReturnsItsLines) {
   DumpReader reader = DumpReader::open(file).value();
   EXPECT_EQ(reader.read_tagged_line("table").value(), "release");
   EXPECT_EQ(reader.read_line().value(), row);
-  EXPECT_TRUE(reader.finish());
+  EXPECT_TRUE(reader.verify_end());
 }
 
 TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
@@ -47,7 +47,7 @@ TEST_F(DumpFile, IsDamagedIfAnyEndIsMissing) {
 TEST_F(DumpFile, IsDamagedWithAnUnexpectedLine) {
   DumpReader reader = DumpReader::open(file).value();
   EXPECT_FALSE(reader.read_tagged_line("schema"));
-  EXPECT_FALSE(reader.finish());
+  EXPECT_FALSE(reader.verify_end());
 }
 
 TEST_F(DumpFile, DoesNotReplaceAFile) {

@@ -45,7 +45,7 @@ Result<> write_table(Connection& connection, std::string_view table, DumpWriter&
 Result<> create_partitions(Connection& connection, std::string_view months) {
   if (months.empty()) return {};
   for (const std::string_view month : split(months, ' ')) {
-    const auto start = parse_time(fmt::format("{}-01T00:00:00Z", month));
+    const auto start = parse_timestamp(fmt::format("{}-01T00:00:00Z", month));
     if (!start) return corrupt_dump_error(errors::DumpMonthInvalid{});
     const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(*start));
     create_partition(connection, day.year() / day.month());
@@ -79,7 +79,7 @@ Result<> load_table(Connection& connection, std::string_view table, DumpReader& 
 }  // namespace
 
 Result<> dump_rows(Connection& connection, const Path& path) {
-  TRY(const std::uint64_t version, schema_version(connection));
+  TRY(const std::uint64_t version, read_schema_version(connection));
   connection.execute("SET LOCAL TimeZone = 'UTC'; SET LOCAL bytea_output = 'hex'");
   std::string months = "months";
   for (const auto& row : connection.execute("SELECT DISTINCT to_char(time, 'YYYY-MM') FROM audit ORDER BY 1"))
@@ -92,7 +92,7 @@ Result<> dump_rows(Connection& connection, const Path& path) {
   return file.finish();
 }
 
-Result<> load_rows(Connection& connection, const DumpSource& dump) {
+Result<> restore_rows(Connection& connection, const DumpSource& dump) {
   TRY(DumpReader file, DumpReader::open(dump.file));
   TRY(const std::string schema, file.read_tagged_line("schema"));
   const std::uint64_t version = parse_uint(schema, "the version").value_or(0);
@@ -103,7 +103,7 @@ Result<> load_rows(Connection& connection, const DumpSource& dump) {
   TRYV(create_partitions(connection, months));
   for (const std::string_view table : kDataTables)
     TRYV(load_table(connection, table, file));
-  TRYV(file.finish());
+  TRYV(file.verify_end());
   migrate_tables(connection, version, latest_schema_version());
   const auto cluster_id = connection.execute("SELECT coalesce(max(cluster_id), '') FROM position")[0][0].as<std::string>();
   if (!cluster_id.empty() && cluster_id == dump.cluster_id) return {};

@@ -20,6 +20,6 @@ inline constexpr std::array<std::string_view, 8> kDataTables{"position", "enviro
 Result<> dump_rows(Connection& connection, const Path& path);
 
 // Creates the tables in the first schema of the search_path, inserts all rows, and migrates them to the newest version.
-Result<> load_rows(Connection& connection, const DumpSource& dump);
+Result<> restore_rows(Connection& connection, const DumpSource& dump);
 
 }  // namespace cc::archive

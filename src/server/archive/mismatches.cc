@@ -16,7 +16,7 @@ namespace {
 template <class T>
 std::string format_value(const T& value) {
   if constexpr (std::same_as<T, Timestamp>) {
-    return format_time(value);
+    return format_timestamp(value);
   } else {
     return std::optional<std::string>(SqlTraits<T>::to_sql(value)).value_or("");
   }
@@ -31,7 +31,7 @@ class FieldComparer {
     text_ += fmt::format("{}{} is \"{}\", in the archive \"{}\"", text_.empty() ? "" : "; ", name, local, archived);
   }
   void compare_columns(const auto& table, const auto& local, const auto& archived) {
-    table.for_each([&](const auto& column) {
+    table.for_each_column([&](const auto& column) {
       if (local.*column.member != archived.*column.member)
         compare_field(column.name, format_value(local.*column.member), format_value(archived.*column.member));
     });

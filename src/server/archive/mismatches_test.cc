@@ -56,7 +56,7 @@ TEST(Differences, CompareTextsAsTheArchiveStoresThem) {
   AuditRecord archived = local;
   archived.actor = sanitize_text(local.actor);
   EXPECT_THAT(find_mismatches(std::vector{local}, std::vector{archived}), IsEmpty());
-  archived.count = 2;
+  archived.attempt_count = 2;
   EXPECT_THAT(find_mismatches(std::vector{local}, std::vector{archived}),
               ElementsAre(HasSubstr(R"(count is "1", in the archive "2")")));
 }

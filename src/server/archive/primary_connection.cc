@@ -4,15 +4,15 @@
 
 namespace cc::archive {
 
-ConnectOptions make_connect_options(const Options& options) {
+ConnectOptions make_connect_options(const ArchiveOptions& options) {
   return {.username = options.username,
           .password = options.password,
           .database = options.database,
-          .sslmode = options.sslmode,
-          .root_certificate = options.root_certificate};
+          .ssl_mode = options.ssl_mode,
+          .ca_file = options.ca_file};
 }
 
-Result<PrimaryConnection> PrimaryConnection::connect(const Options& options, const Clock& clock, const CancellableDeadline& deadline) {
+Result<PrimaryConnection> PrimaryConnection::connect(const ArchiveOptions& options, const Clock& clock, const CancellableDeadline& deadline) {
   TRY(const auto servers, parse_endpoints(options.hosts, options.port));
   PrimaryConnection out;
   out.watchdog_ = std::make_unique<SocketWatchdog>(clock);
@@ -20,7 +20,7 @@ Result<PrimaryConnection> PrimaryConnection::connect(const Options& options, con
   connect_options.connect_timeout_seconds = 10;  // a backup runs at idle priority, and may need longer
   std::vector<Error> errors;
   for (const Endpoint& server : servers) {
-    const auto is_primary = catch_exceptions(server.to_string(), [&]() -> Result<> {
+    const auto is_primary = catch_postgres_errors(server.to_string(), [&]() -> Result<> {
       out.server_ = server;
       out.connection_ = std::make_unique<Connection>(server, connect_options);
       return out.with_connection(deadline, [&](Connection& connection) -> Result<> {

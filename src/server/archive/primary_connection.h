@@ -11,21 +11,21 @@
 
 namespace cc::archive {
 
-ConnectOptions make_connect_options(const Options& options);
+ConnectOptions make_connect_options(const ArchiveOptions& options);
 
 class PrimaryConnection {
  public:
   // unavailable if no server is a primary, with the errors of all servers.
-  static Result<PrimaryConnection> connect(const Options& options, const Clock& clock, const CancellableDeadline& deadline);
+  static Result<PrimaryConnection> connect(const ArchiveOptions& options, const Clock& clock, const CancellableDeadline& deadline);
 
   const Endpoint& server() const { return server_; }
 
-  // Runs `body(connection)`, which returns a Result; at the limit the connection is closed. Exceptions become Errors.
-  template <class Body>
-  auto with_connection(const CancellableDeadline& deadline, const Body& body) const -> decltype(body(std::declval<Connection&>())) {
-    return catch_exceptions(server_.to_string(), [&] {
-      const SocketWatchdog::Guard watch(*watchdog_, connection_->socket(), deadline.expires_at, deadline.stop_token);
-      return body(*connection_);
+  // Runs `operation(connection)`, which returns a Result; at the limit the connection is closed. Exceptions become Errors.
+  template <class Operation>
+  auto with_connection(const CancellableDeadline& deadline, const Operation& operation) const -> decltype(operation(std::declval<Connection&>())) {
+    return catch_postgres_errors(server_.to_string(), [&] {
+      const SocketWatchdog::Guard watch(*watchdog_, connection_->socket_fd(), deadline.expires_at, deadline.stop_token);
+      return operation(*connection_);
     });
   }
 

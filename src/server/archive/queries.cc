@@ -42,7 +42,7 @@ std::shared_ptr<Release> read_release(const auto& table, const pqxx::row& row) {
   auto release = std::make_shared<Release>();
   static_cast<ReleaseInfo&>(*release) = read_row(table, row);
   release->address_text = row["key"].as<std::string>();
-  release->address = ConfigAddress::from_parts(split_address(release->address_text));
+  release->address = ConfigAddress::from_parts(split_config_address(release->address_text));
   release->etag = fmt::format("\"{}\"", release->revision);
   release->content = from_hex(row["content"].c_str());
   return release;
@@ -67,9 +67,9 @@ std::string escape_like(std::string_view text) {
 
 }  // namespace
 
-std::vector<Row<ReleaseInfo>> query_history(Connection& connection, const ArchivedConfig& config,
+std::vector<RowWithId<ReleaseInfo>> query_releases(Connection& connection, const ArchivedConfigRef& config,
                                                  std::uint64_t before_id, std::size_t limit) {
-  std::vector<Row<ReleaseInfo>> found;
+  std::vector<RowWithId<ReleaseInfo>> found;
   for (const auto& row :
        connection.execute(select_releases("", "key = $1 AND id < $2 AND id >= $4 ORDER BY id DESC LIMIT $3"),
                       {config.address.to_string(), std::to_string(before_id), std::to_string(limit),
@@ -78,7 +78,7 @@ std::vector<Row<ReleaseInfo>> query_history(Connection& connection, const Archiv
   return found;
 }
 
-std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
+std::vector<AuditRecord> query_audit_records(Connection& connection, const AuditFilter& filter, std::uint64_t before_id,
                                      std::size_t limit) {
   std::string where = "id < $1";
   QueryParams values{std::to_string(before_id)};
@@ -89,9 +89,9 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   if (!filter.actor.empty()) add("actor =", filter.actor);
   if (!filter.action.empty()) add("action =", filter.action);
   if (!filter.outcome.empty()) add("outcome =", filter.outcome);
-  if (filter.emergency) add("after LIKE", R"(%"emergency":true%)");
-  if (filter.team_changes) where += " AND action LIKE 'team.%'";
-  if (filter.config_changes) where += " AND revision <> 0 AND (action LIKE 'config.%' OR action LIKE 'gray.%')";
+  if (filter.emergencies_only) add("after LIKE", R"(%"emergency":true%)");
+  if (filter.team_changes_only) where += " AND action LIKE 'team.%'";
+  if (filter.config_changes_only) where += " AND revision <> 0 AND (action LIKE 'config.%' OR action LIKE 'gray.%')";
   if (!filter.target.empty()) {
     add("(target =", filter.target);
     values.push_back(escape_like(filter.target_prefix()) + "%");
@@ -114,8 +114,8 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
     add(condition, SqlTraits<Timestamp>::to_sql(time));
     where += "::bigint * interval '1 millisecond' + 'epoch'::timestamptz";
   };
-  if (filter.from) add_time("time >=", *filter.from);
-  if (filter.to) add_time("time <", *filter.to);
+  if (filter.start_time) add_time("time >=", *filter.start_time);
+  if (filter.end_time) add_time("time <", *filter.end_time);
   values.push_back(std::to_string(limit));
   std::vector<AuditRecord> found;
   for (const auto& row :
@@ -124,14 +124,14 @@ std::vector<AuditRecord> query_audit(Connection& connection, const AuditFilter& 
   return found;
 }
 
-ReleasePtr query_release(Connection& connection, const ArchivedConfig& config, ReleaseNumber release_number) {
+ReleasePtr query_release(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber release_number) {
   const auto found =
       find_releases(connection, "key = $1 AND version = $2 AND id >= $3 AND NOT deleted",
                     {config.address.to_string(), std::to_string(release_number), std::to_string(config.first_release_id)});
   return found.empty() ? nullptr : found.front().release;
 }
 
-ReleasePtr query_gray_content(Connection& connection, const ArchivedConfig& config, Revision revision) {
+ReleasePtr query_gray_content(Connection& connection, const ArchivedConfigRef& config, Revision revision) {
   const pqxx::result rows = connection.execute(
       fmt::format(
           "SELECT {}, key, name, encode(content, 'hex') AS content FROM gray_content WHERE key = $1 AND revision = $2 "
@@ -178,22 +178,22 @@ void update_encrypted_item(Connection& connection, const EncryptedItem& item) {
       {item.key, std::to_string(item.number), to_hex(item.bytes), md5_hex(item.bytes), sha256_hex(item.bytes)});
 }
 
-std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfig& config, ReleaseNumber first,
-                                                 ReleaseNumber last, std::size_t limit) {
+std::vector<GrayContentInfo> query_gray_contents(Connection& connection, const ArchivedConfigRef& config, ReleaseNumber first_release_number,
+                                                 ReleaseNumber last_release_number, std::size_t limit) {
   const std::string select = fmt::format(
       "SELECT {}, name, status FROM gray_content WHERE key = $1 AND base_version BETWEEN $2 AND $3 "
       "AND revision >= (SELECT revision FROM release WHERE key = $1 AND id >= $5 ORDER BY id LIMIT 1) "
       "ORDER BY revision DESC LIMIT $4",
       build_select_list(kGrayContentTable));
   std::vector<GrayContentInfo> found;
-  for (const auto& row : connection.execute(select, {config.address.to_string(), std::to_string(first), std::to_string(last),
+  for (const auto& row : connection.execute(select, {config.address.to_string(), std::to_string(first_release_number), std::to_string(last_release_number),
                                                  std::to_string(limit), std::to_string(config.first_release_id)})) {
     const ReleaseInfo info = read_row(kGrayContentTable, row);
     found.push_back({.address = config.address.to_string(),
                      .name = row["name"].as<std::string>(),
                      .revision = info.revision,
                      .base_release = info.number,
-                     .time = info.time,
+                     .time = info.published_at,
                      .author = info.author,
                      .comment = info.comment,
                      .status = row["status"].as<std::string>()});

@@ -23,7 +23,7 @@ bool has_table(Connection& connection, const std::string& name) {
   return connection.execute("SELECT to_regclass($1) IS NOT NULL", {"config_center." + name})[0][0].as<bool>();
 }
 
-Result<std::uint64_t> schema_version(Connection& connection) {
+Result<std::uint64_t> read_schema_version(Connection& connection) {
   if (!has_table(connection, "migration")) return 0;
   const auto found = connection.execute("SELECT version FROM config_center.migration")[0][0].as<std::uint64_t>();
   TRYV(check_schema_supported(found));
@@ -36,16 +36,16 @@ Result<> check_schema_supported(std::uint64_t version) {
 }
 
 Result<bool> needs_migration(Connection& connection) {
-  TRY(const std::uint64_t found, schema_version(connection));
+  TRY(const std::uint64_t found, read_schema_version(connection));
   return found != latest_schema_version();
 }
 
 Result<> migrate(Connection& connection) {
-  TRY(const std::uint64_t before, schema_version(connection));
+  TRY(const std::uint64_t before, read_schema_version(connection));
   if (before == latest_schema_version()) return {};
   connection.begin();
   lock_schema(connection);
-  TRY(const std::uint64_t found, schema_version(connection));  // another node may have migrated it meanwhile
+  TRY(const std::uint64_t found, read_schema_version(connection));  // another node may have migrated it meanwhile
   create_schema(connection);
   migrate_tables(connection, found, latest_schema_version());
   connection.commit();
@@ -88,14 +88,14 @@ void create_partition(Connection& connection, std::chrono::year_month month) {
                              start(month), start(month + std::chrono::months(1))));
 }
 
-std::optional<ArchivePosition> read_position(Connection& connection) {
+std::optional<ArchivePosition> read_archive_position(Connection& connection) {
   if (!has_table(connection, "migration")) return std::nullopt;
   const auto rows =
       connection.execute("SELECT cluster_id, release, audit, release_written, audit_written, revision FROM position");
   if (rows.empty()) return std::nullopt;
   const auto number = [&](int column) { return rows[0][column].as<std::uint64_t>(); };
   return ArchivePosition{.cluster_id = rows[0][0].as<std::string>(),
-                  .complete = {.release_id = number(1), .audit_id = number(2)},
+                  .complete_up_to = {.release_id = number(1), .audit_id = number(2)},
                   .high_water_mark = {.release_id = number(3), .audit_id = number(4)},
                   .revision = number(5)};
 }

@@ -19,7 +19,7 @@ Result<> migrate(Connection& connection);
 // Whether migrate() would change something. Same errors as migrate().
 Result<bool> needs_migration(Connection& connection);
 // The current version, 0 if there is no schema. Same errors as migrate().
-Result<std::uint64_t> schema_version(Connection& connection);
+Result<std::uint64_t> read_schema_version(Connection& connection);
 
 // The version that migrate() creates.
 std::uint64_t latest_schema_version();
@@ -43,12 +43,12 @@ bool has_table(Connection& connection, const std::string& name);
 
 struct ArchivePosition {
   std::string cluster_id;
-  state::FeedPosition complete;       // the archive is complete up to here
-  state::FeedPosition high_water_mark;  // the newest position ever: greater than `complete` during a rebuild
+  state::FeedPosition complete_up_to;       // the archive is complete up to here
+  state::FeedPosition high_water_mark;  // the newest position ever: greater than `complete_up_to` during a rebuild
   Revision revision = 0;        // complete up to this revision
-  bool is_rebuilding() const { return complete.release_id < high_water_mark.release_id || complete.audit_id < high_water_mark.audit_id; }
+  bool is_rebuilding() const { return complete_up_to.release_id < high_water_mark.release_id || complete_up_to.audit_id < high_water_mark.audit_id; }
 };
 // Nothing until a node has created the archive.
-std::optional<ArchivePosition> read_position(Connection& connection);
+std::optional<ArchivePosition> read_archive_position(Connection& connection);
 
 }  // namespace cc::archive

@@ -29,27 +29,27 @@ ServerMonitor::ServerMonitor(ConnectionPool& pool, const Clock& clock, std::func
 
 ServerMonitor::~ServerMonitor() = default;
 
-std::vector<ServerState> ServerMonitor::states() const {
+std::vector<ServerState> ServerMonitor::server_states() const {
   const std::lock_guard lock(mutex_);
   return states_;
 }
 
-std::optional<ArchivePosition> ServerMonitor::last_position() const {
+std::optional<ArchivePosition> ServerMonitor::last_known_position() const {
   const std::lock_guard lock(mutex_);
-  return last_position_;
+  return last_known_position_;
 }
 
 void ServerMonitor::record_position(const ArchivePosition& position) {
   const std::lock_guard lock(mutex_);
-  last_position_ = position;
+  last_known_position_ = position;
 }
 
-ServerState ServerMonitor::check_server(std::size_t server, const std::stop_token& stop) {
+ServerState ServerMonitor::check_server(std::size_t server_index, const std::stop_token& stop) {
   const CancellableDeadline deadline{.expires_at = clock_.now() + kServerTimeout, .stop_token = stop};
-  auto found = pool_.with_connection(server, deadline, [](Connection& connection) -> Result<ServerState> {
+  auto found = pool_.with_connection(server_index, deadline, [](Connection& connection) -> Result<ServerState> {
     connection.begin();  // behind a pooler, only one transaction is sure to reach one server
     const bool replica = connection.execute("SELECT pg_is_in_recovery()")[0][0].as<bool>();
-    auto position = read_position(connection);
+    auto position = read_archive_position(connection);
     connection.commit();
     return ServerState{.reachable = true, .is_primary = !replica, .position = std::move(position), .error = {}};
   });
@@ -57,14 +57,14 @@ ServerState ServerMonitor::check_server(std::size_t server, const std::stop_toke
   ServerState state = found ? *std::move(found) : ServerState{.error = found.error().message};
   // A full pool is not an error of the server.
   const std::lock_guard lock(mutex_);
-  if (pool_exhausted) return states_[server];
-  states_[server] = state;
-  if (state.is_primary) last_position_ = state.position.value_or(ArchivePosition());
+  if (pool_exhausted) return states_[server_index];
+  states_[server_index] = state;
+  if (state.is_primary) last_known_position_ = state.position.value_or(ArchivePosition());
   return state;
 }
 
-Result<std::size_t> ServerMonitor::find_primary(const std::stop_token& stop) {
-  const std::vector<ServerState> before = states();
+Result<std::size_t> ServerMonitor::find_primary_index(const std::stop_token& stop) {
+  const std::vector<ServerState> before = server_states();
   std::vector<std::size_t> order(before.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
   std::ranges::partition(order, [&](std::size_t i) { return before[i].reachable && before[i].is_primary; });
@@ -82,19 +82,19 @@ Result<std::size_t> ServerMonitor::find_primary(const std::stop_token& stop) {
 std::vector<std::size_t> ServerMonitor::select_read_servers(const state::FeedPosition& min_position) {
   const std::lock_guard lock(mutex_);
   std::vector<std::size_t> replicas, primaries;
-  ++round_robin_;
+  ++round_robin_index_;
   for (std::size_t i = 0; i < states_.size(); ++i) {
-    const std::size_t server = (i + round_robin_) % states_.size();
+    const std::size_t server = (i + round_robin_index_) % states_.size();
     if (has_reached(states_[server], min_position)) (states_[server].is_primary ? primaries : replicas).push_back(server);
   }
   replicas.insert(replicas.end(), primaries.begin(), primaries.end());
   return replicas;
 }
 
-void ServerMonitor::mark_failed(std::size_t server, const Error& error) {
+void ServerMonitor::mark_failed(std::size_t server_index, const Error& error) {
   const std::lock_guard lock(mutex_);
-  states_[server].reachable = false;
-  states_[server].error = error.message;
+  states_[server_index].reachable = false;
+  states_[server_index].error = error.message;
 }
 
 void ServerMonitor::run(const std::stop_token& stop) {

@@ -29,25 +29,25 @@ class ServerMonitor {
   ServerMonitor(ConnectionPool& pool, const Clock& clock, std::function<void()> on_checked);
   ~ServerMonitor();
 
-  std::vector<ServerState> states() const;
+  std::vector<ServerState> server_states() const;
 
   // The position that the primary had when it last answered, or that of a later record_position(). Without an archive there, it is
   // empty. Nothing if neither has happened since the node's start.
-  std::optional<ArchivePosition> last_position() const;
+  std::optional<ArchivePosition> last_known_position() const;
   void record_position(const ArchivePosition& position);
 
   // Checks now, the last known primary first. unavailable if no server is a primary.
-  Result<std::size_t> find_primary(const std::stop_token& stop);
+  Result<std::size_t> find_primary_index(const std::stop_token& stop);
 
   // The order in which to query the servers: first the replicas that have everything up to `min_position`, in rotation,
   // then the primary if it has that.
   std::vector<std::size_t> select_read_servers(const state::FeedPosition& min_position);
 
   // The server is not used again before the next successful check.
-  void mark_failed(std::size_t server, const Error& error);
+  void mark_failed(std::size_t server_index, const Error& error);
 
   // Checks the server now.
-  ServerState check_server(std::size_t server, const std::stop_token& stop);
+  ServerState check_server(std::size_t server_index, const std::stop_token& stop);
 
  private:
   void run(const std::stop_token& stop);
@@ -57,8 +57,8 @@ class ServerMonitor {
   std::function<void()> on_checked_;
   mutable std::mutex mutex_;
   std::vector<ServerState> states_;        // guarded by mutex_
-  std::optional<ArchivePosition> last_position_;  // guarded by mutex_
-  std::size_t round_robin_ = 0;                   // guarded by mutex_
+  std::optional<ArchivePosition> last_known_position_;  // guarded by mutex_
+  std::size_t round_robin_index_ = 0;                   // guarded by mutex_
   std::jthread thread_;
 };
 

@@ -11,12 +11,12 @@ SocketWatchdog::SocketWatchdog(const Clock& clock) : clock_(clock), thread_([thi
 
 SocketWatchdog::~SocketWatchdog() = default;
 
-std::uint64_t SocketWatchdog::add(Entry entry) {
+std::uint64_t SocketWatchdog::add(WatchedSocket entry) {
   std::uint64_t id = 0;
   {
     const std::lock_guard lock(mutex_);
     id = ++last_id_;
-    entries_.emplace(id, entry);
+    sockets_by_id_.emplace(id, entry);
   }
   changed_.notify_all();
   return id;
@@ -24,7 +24,7 @@ std::uint64_t SocketWatchdog::add(Entry entry) {
 
 void SocketWatchdog::remove(std::uint64_t id) {
   const std::lock_guard lock(mutex_);
-  entries_.erase(id);
+  sockets_by_id_.erase(id);
 }
 
 void SocketWatchdog::run(const std::stop_token& stop) {
@@ -32,9 +32,9 @@ void SocketWatchdog::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     const SteadyTime now = clock_.now();
     SteadyTime next = now + std::chrono::hours(1);
-    for (auto& [id, entry] : entries_) {
+    for (auto& [id, entry] : sockets_by_id_) {
       if (entry.deadline <= now) {
-        ::shutdown(entry.socket, SHUT_RDWR);
+        ::shutdown(entry.socket_fd, SHUT_RDWR);
         entry.deadline = SteadyTime::max();
       }
       next = std::min(next, entry.deadline);
@@ -44,13 +44,13 @@ void SocketWatchdog::run(const std::stop_token& stop) {
   }
 }
 
-SocketWatchdog::Guard::Guard(SocketWatchdog& owner, int socket, SteadyTime deadline, std::stop_token stop_token)
-    : owner_(owner),
-      id_(owner.add({.socket = socket, .deadline = deadline})),
-      on_stop_(std::move(stop_token), [socket] { ::shutdown(socket, SHUT_RDWR); }) {}
+SocketWatchdog::Guard::Guard(SocketWatchdog& watchdog, int socket_fd, SteadyTime deadline, std::stop_token stop_token)
+    : watchdog_(watchdog),
+      id_(watchdog.add({.socket_fd = socket_fd, .deadline = deadline})),
+      on_stop_(std::move(stop_token), [socket_fd] { ::shutdown(socket_fd, SHUT_RDWR); }) {}
 
 SocketWatchdog::Guard::~Guard() {
-  owner_.remove(id_);
+  watchdog_.remove(id_);
 }
 
 }  // namespace cc::archive

@@ -24,31 +24,31 @@ class SocketWatchdog {
   class Guard;
 
  private:
-  struct Entry {
-    int socket;
+  struct WatchedSocket {
+    int socket_fd;
     SteadyTime deadline;
   };
-  std::uint64_t add(Entry entry);
+  std::uint64_t add(WatchedSocket entry);
   void remove(std::uint64_t id);
   void run(const std::stop_token& stop);
 
   const Clock& clock_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
-  std::map<std::uint64_t, Entry> entries_;  // guarded by mutex_
+  std::map<std::uint64_t, WatchedSocket> sockets_by_id_;  // guarded by mutex_
   std::uint64_t last_id_ = 0;                    // guarded by mutex_
   std::jthread thread_;
 };
 
 class SocketWatchdog::Guard {
  public:
-  Guard(SocketWatchdog& owner, int socket, SteadyTime deadline, std::stop_token stop_token);
+  Guard(SocketWatchdog& watchdog, int socket_fd, SteadyTime deadline, std::stop_token stop_token);
   Guard(const Guard&) = delete;
   Guard& operator=(const Guard&) = delete;
   ~Guard();
 
  private:
-  SocketWatchdog& owner_;
+  SocketWatchdog& watchdog_;
   std::uint64_t id_;
   std::stop_callback<std::function<void()>> on_stop_;
 };

@@ -38,7 +38,7 @@ struct FileChecksum {
 Result<FileChecksum> compute_file_checksum(const Path& file, const std::stop_token& stop) {
   FileChecksum out;
   Sha256 hash;
-  TRYV(read_chunks(
+  TRYV(read_file_in_chunks(
       file,
       [&](std::string_view chunk) {
         hash.update(chunk);
@@ -106,9 +106,9 @@ std::uint64_t payload_bytes(const Manifest& manifest) {
 
 // Packs the files of `scratch` that the manifest names.
 Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const Path& file, std::string_view encryption_key,
-              const ProgressCallback& progress, const std::stop_token& stop) {
+              const ProgressCallback& on_progress, const std::stop_token& stop) {
   TRY(EncryptedFileWriter writer, EncryptedFileWriter::create(file, encryption_key));
-  TarWriter tar(writer, manifest.time);
+  TarWriter tar(writer, manifest.created_at);
   TRYV(tar.open());
   const std::string text = manifest.encode();
   TRYV(tar.add_entry(kManifestEntry, text.size()));
@@ -117,12 +117,12 @@ Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const P
   const auto add = [&](const char* name, const Path& from, std::uint64_t bytes) -> Result<> {
     TRYV(tar.add_entry(name, bytes));
     Result<> packed;
-    TRYV(read_chunks(
+    TRYV(read_file_in_chunks(
         from,
         [&](std::string_view chunk) {
           if (packed) packed = tar.write(chunk);
           done += chunk.size();
-          if (progress) progress(done, payload_bytes(manifest));
+          if (on_progress) on_progress(done, payload_bytes(manifest));
           throttle_background_work();
         },
         stop));
@@ -136,7 +136,7 @@ Result<> pack(const Manifest& manifest, const ScratchDirectory& scratch, const P
 }
 
 std::string backup_file_name(const Manifest& manifest) {
-  return manifest.name() + std::string(kFileExtension);
+  return manifest.backup_name() + std::string(kFileExtension);
 }
 
 std::unexpected<Error> file_exists_error(const std::string& location) {
@@ -144,13 +144,13 @@ std::unexpected<Error> file_exists_error(const std::string& location) {
 }
 
 // Copies the current state, and creates the dump of the archive beside it.
-Result<Manifest> collect_files(const CreateOptions& options, const ScratchDirectory& scratch, Timestamp now) {
+Result<Manifest> collect_files(const CreateBackupOptions& options, const ScratchDirectory& scratch, Timestamp now) {
   {
     TRY(const auto snapshot, state::open_snapshot(options.state_file, options.stop));
-    TRYV(snapshot->write(scratch.state_file()));
+    TRYV(snapshot->write_to(scratch.state_file()));
   }
-  Manifest manifest{.product_version = CC_VERSION, .time = now, .node_id = options.node_id};
-  TRY(manifest.summary, state::summarize_state(scratch.state_file()));
+  Manifest manifest{.product_version = CC_VERSION, .created_at = now, .node_id = options.node_id};
+  TRY(manifest.state_summary, state::summarize_state(scratch.state_file()));
   TRY(const FileChecksum state, compute_file_checksum(scratch.state_file(), options.stop));
   manifest.state_bytes = state.bytes;
   manifest.state_sha256 = state.sha256;
@@ -260,7 +260,7 @@ Result<> discard_chunk(std::string_view) {
 // Passes each piece of the state, and of the dump if there is one, to the given functions, and reads the file to its
 // end.
 Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, const ChunkCallback& on_state_chunk, const ChunkCallback& on_dump_chunk,
-                          const ProgressCallback& progress) {
+                          const ProgressCallback& on_progress) {
   TRY(const auto tar, open_tar(file, encryption_key));
   TRY(Manifest manifest, read_manifest_entry(*tar));
   std::uint64_t done = 0;
@@ -275,7 +275,7 @@ Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, 
       out.bytes += chunk.size();
       TRYV(callback(chunk));
       done += chunk.size();
-      if (progress) progress(done, payload_bytes(manifest));
+      if (on_progress) on_progress(done, payload_bytes(manifest));
       throttle_background_work();
     }
     out.sha256 = to_hex(hash.finish());
@@ -295,7 +295,7 @@ Result<Manifest> read_all(const FileRef& file, std::string_view encryption_key, 
 
 }  // namespace
 
-Result<CreateResult> create(const CreateOptions& options, const Path& destination, std::string_view encryption_key, Timestamp now, const ProgressCallback& progress) {
+Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, const Path& destination, std::string_view encryption_key, Timestamp now, const ProgressCallback& on_progress) {
   const auto require_absent = [](const Path& file) -> Result<> {
     std::error_code absent;
     if (!std::filesystem::exists(std::filesystem::symlink_status(file, absent))) return {};
@@ -310,29 +310,29 @@ Result<CreateResult> create(const CreateOptions& options, const Path& destinatio
   TRYV(require_absent(file));
   const Path temp_file = file.string() + std::string(kTempSuffix);
   std::filesystem::remove(temp_file, error);  // left by a killed process
-  TRYV(pack(manifest, scratch, temp_file, encryption_key, progress, options.stop));
+  TRYV(pack(manifest, scratch, temp_file, encryption_key, on_progress, options.stop));
   const std::uint64_t bytes = std::filesystem::file_size(temp_file, error);
   if (auto moved = move_file(temp_file, file); !moved) {
     std::filesystem::remove(temp_file, error);
     return fail(std::move(moved).error());
   }
-  return CreateResult{.manifest = manifest, .file = make_local_file(file), .bytes = bytes};
+  return CreateBackupResult{.manifest = manifest, .file = make_local_file_ref(file), .size_bytes = bytes};
 }
 
-Result<CreateResult> create(const CreateOptions& options, const std::shared_ptr<Storage>& destination, std::string_view encryption_key, Timestamp now,
-                       const ProgressCallback& progress, const ProgressCallback& upload_progress) {
+Result<CreateBackupResult> create_backup(const CreateBackupOptions& options, const std::shared_ptr<Storage>& destination, std::string_view encryption_key, Timestamp now,
+                       const ProgressCallback& on_progress, const ProgressCallback& on_upload_progress) {
   TRY(const ScratchDirectory scratch, ScratchDirectory::create(options.scratch_dir));
   TRY(const Manifest manifest, collect_files(options, scratch, now));
   const FileRef file{destination, backup_file_name(manifest)};
-  TRY(const auto existing, destination->list());
+  TRY(const auto existing, destination->list_files());
   if (std::ranges::find(existing, file.name, &FileInfo::name) != existing.end()) return file_exists_error(file.location());
-  TRYV(pack(manifest, scratch, scratch.backup_file(), encryption_key, progress, options.stop));
+  TRYV(pack(manifest, scratch, scratch.backup_file(), encryption_key, on_progress, options.stop));
   std::error_code error;
   const std::uint64_t bytes = std::filesystem::file_size(scratch.backup_file(), error);
   std::filesystem::remove(scratch.state_file(), error);  // frees the space before a long upload
   std::filesystem::remove(scratch.dump_file(), error);
-  TRYV(destination->put(file.name, scratch.backup_file(), upload_progress));
-  return CreateResult{.manifest = manifest, .file = file, .bytes = bytes};
+  TRYV(destination->put_file(file.name, scratch.backup_file(), on_upload_progress));
+  return CreateBackupResult{.manifest = manifest, .file = file, .size_bytes = bytes};
 }
 
 Result<Manifest> read_manifest(const FileRef& file, std::string_view encryption_key) {
@@ -340,46 +340,46 @@ Result<Manifest> read_manifest(const FileRef& file, std::string_view encryption_
   return read_manifest_entry(*tar);
 }
 
-Result<> require_dump(const Manifest& manifest, const std::string& name) {
+Result<> require_archive_dump(const Manifest& manifest, const std::string& backup_name) {
   if (manifest.archive && manifest.archive->has_dump()) return {};
-  return fail(errors::BackupWithoutHistory{.backup = name});
+  return fail(errors::BackupWithoutHistory{.backup = backup_name});
 }
 
-Result<Manifest> extract(const FileRef& file, std::string_view encryption_key, const Path& destination, const ProgressCallback& progress,
+Result<Manifest> extract_backup(const FileRef& file, std::string_view encryption_key, const Path& state_file, const ProgressCallback& on_progress,
                          const Path& dump) {
-  TRY(FileWriter state, FileWriter::create(destination, 0600));
+  TRY(FileWriter state, FileWriter::create(state_file, 0600));
   const ChunkCallback on_state_chunk = [&](std::string_view chunk) { return state.write(chunk); };
   if (dump.empty()) {
-    TRY(Manifest manifest, read_all(file, encryption_key, on_state_chunk, discard_chunk, progress));
+    TRY(Manifest manifest, read_all(file, encryption_key, on_state_chunk, discard_chunk, on_progress));
     TRYV(state.finish());
     return manifest;
   }
   TRY(FileWriter dump_file, FileWriter::create(dump, 0600));
   TRY(Manifest manifest,
-      read_all(file, encryption_key, on_state_chunk, [&](std::string_view chunk) { return dump_file.write(chunk); }, progress));
-  TRYV(require_dump(manifest, file.location()));
+      read_all(file, encryption_key, on_state_chunk, [&](std::string_view chunk) { return dump_file.write(chunk); }, on_progress));
+  TRYV(require_archive_dump(manifest, file.location()));
   TRYV(state.finish());
   TRYV(dump_file.finish());
   return manifest;
 }
 
-Result<Manifest> extract_dump(const FileRef& file, std::string_view encryption_key, const Path& dump, const ProgressCallback& progress) {
-  TRY(FileWriter out, FileWriter::create(dump, 0600));
+Result<Manifest> extract_archive_dump(const FileRef& file, std::string_view encryption_key, const Path& dump_file, const ProgressCallback& on_progress) {
+  TRY(FileWriter out, FileWriter::create(dump_file, 0600));
   TRY(Manifest manifest,
-      read_all(file, encryption_key, discard_chunk, [&](std::string_view chunk) { return out.write(chunk); }, progress));
-  TRYV(require_dump(manifest, file.location()));
+      read_all(file, encryption_key, discard_chunk, [&](std::string_view chunk) { return out.write(chunk); }, on_progress));
+  TRYV(require_archive_dump(manifest, file.location()));
   TRYV(out.finish());
   return manifest;
 }
 
-Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key, const std::string& prefix,
-                                           const Path& scratch_dir, const ProgressCallback& progress) {
+Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_view encryption_key, const std::string& address_prefix,
+                                           const Path& scratch_dir, const ProgressCallback& on_progress) {
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
-  TRY(const Manifest manifest, extract(file, encryption_key, temp.state_file(), progress));
-  TRY(auto found, state::read_file_configs(temp.state_file(), prefix));
+  TRY(const Manifest manifest, extract_backup(file, encryption_key, temp.state_file(), on_progress));
+  TRY(auto found, state::read_configs_from_file(temp.state_file(), address_prefix));
   if (found.empty())
-    return fail(errors::BackupHasNoConfig{.prefix = prefix, .revision = manifest.summary.position.revision});
-  TRY(const std::string wrapped, state::read_file_keyring(temp.state_file()));
+    return fail(errors::BackupHasNoConfig{.prefix = address_prefix, .revision = manifest.state_summary.position.revision});
+  TRY(const std::string wrapped, state::read_keyring_from_file(temp.state_file()));
   if (wrapped.empty()) return found;
   TRY(const auto keyring, encryption::Keyring::unwrap(wrapped, std::vector{std::string(encryption_key)}));
   for (ReleasePtr& release : found) {
@@ -388,15 +388,15 @@ Result<std::vector<ReleasePtr>> read_configs(const FileRef& file, std::string_vi
   return found;
 }
 
-Result<Manifest> verify(const FileRef& file, std::string_view encryption_key, VerifyLevel level, const Path& scratch_dir,
-                        const ProgressCallback& progress, const DumpVerifier& dump_verifier, const std::stop_token& stop) {
-  if (level == VerifyLevel::checksums) return read_all(file, encryption_key, discard_chunk, discard_chunk, progress);
+Result<Manifest> verify_backup(const FileRef& file, std::string_view encryption_key, VerifyLevel level, const Path& scratch_dir,
+                        const ProgressCallback& on_progress, const DumpVerifier& dump_verifier, const std::stop_token& stop) {
+  if (level == VerifyLevel::checksums) return read_all(file, encryption_key, discard_chunk, discard_chunk, on_progress);
   TRY(const ScratchDirectory temp, ScratchDirectory::create(scratch_dir));
   TRY(const Manifest header, read_manifest(file, encryption_key));
   const bool reads_dump = dump_verifier && header.archive && header.archive->has_dump();
-  TRY(Manifest manifest, extract(file, encryption_key, temp.state_file(), progress, reads_dump ? temp.dump_file() : Path()));
+  TRY(Manifest manifest, extract_backup(file, encryption_key, temp.state_file(), on_progress, reads_dump ? temp.dump_file() : Path()));
   TRY(const state::StateSummary contents, state::verify_state(temp.state_file(), stop));
-  if (!(contents == manifest.summary)) return corruption_error(file.location(), errors::DamageCounts{});
+  if (!(contents == manifest.state_summary)) return corruption_error(file.location(), errors::DamageCounts{});
   if (reads_dump) TRYV(dump_verifier(manifest, temp.dump_file()));
   return manifest;
 }

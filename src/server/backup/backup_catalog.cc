@@ -22,7 +22,7 @@ std::string marker_name(std::string_view name, std::string_view suffix) {
 
 // Records the size of the verified file and the time. The size shows whether the file was replaced since.
 std::string format_marker(std::uint64_t bytes, Timestamp time) {
-  return fmt::format("{} {}\n", bytes, format_time(time));
+  return fmt::format("{} {}\n", bytes, format_timestamp(time));
 }
 
 // Whether the error concerns only this file. Then the other files are still listed.
@@ -35,64 +35,64 @@ Result<std::optional<Timestamp>> read_marker_time(Storage& storage, const std::v
                                      std::string_view suffix) {
   const std::string name = marker_name(file.name, suffix);
   if (std::ranges::find(files, name, &FileInfo::name) == files.end()) return std::nullopt;
-  const auto text = storage.get(name, 0, kMaxMarkerBytes);
+  const auto text = storage.read_range(name, 0, kMaxMarkerBytes);
   if (!text && is_file_error(text.error())) return std::nullopt;
   if (!text) return fail(text.error());
   const std::string_view line = trim(*text);
   const auto marked_bytes = parse_uint(line.substr(0, line.find(' ')), "bytes");
-  const auto time = parse_time(line.substr(std::min(line.find(' ') + 1, line.size())));
-  return marked_bytes && time && *marked_bytes == file.bytes ? std::optional(*time) : std::nullopt;
+  const auto time = parse_timestamp(line.substr(std::min(line.find(' ') + 1, line.size())));
+  return marked_bytes && time && *marked_bytes == file.size_bytes ? std::optional(*time) : std::nullopt;
 }
 
 Result<std::uint64_t> stored_file_size(const FileRef& file) {
-  TRY(const auto files, file.storage->list());
+  TRY(const auto files, file.storage->list_files());
   const auto found = std::ranges::find(files, file.name, &FileInfo::name);
   if (found == files.end()) return fail(errors::BackupFileNotFound{.file = file.location()});
-  return found->bytes;
+  return found->size_bytes;
 }
 
 }  // namespace
 
 Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& storage, std::string_view encryption_key, Timestamp now) {
-  TRY(const auto files, storage->list());
+  TRY(const auto files, storage->list_files());
   std::vector<StoredBackup> backups;
   for (const FileInfo& file : files) {
     if (!file.name.ends_with(kFileExtension)) continue;
-    StoredBackup entry{.file = {storage, file.name}, .bytes = file.bytes};
+    StoredBackup entry{.file = {storage, file.name}, .size_bytes = file.size_bytes};
     if (auto manifest = read_manifest(entry.file, encryption_key)) {
       entry.manifest = *std::move(manifest);
     } else if (is_file_error(manifest.error())) {
       entry.is_incompatible = manifest.error().code == Code::invalid_argument;
-      entry.error = std::move(manifest).error().message;
+      entry.read_error = std::move(manifest).error().message;
     } else {
       return fail(std::move(manifest).error());
     }
     TRY(entry.verified_at, read_marker_time(*storage, files, file, kVerifiedSuffix));
-    TRY(entry.restored_at, read_marker_time(*storage, files, file, kRestoredSuffix));
+    TRY(entry.restore_tested_at, read_marker_time(*storage, files, file, kRestoredSuffix));
     backups.push_back(std::move(entry));
   }
   std::ranges::sort(backups, std::greater{}, [now](const StoredBackup& entry) {
     if (!entry.manifest) return std::tuple(false, Revision{0}, false, Timestamp::min(), entry.file.name);
-    const Timestamp time = entry.manifest->time;
-    return std::tuple(true, entry.manifest->summary.position.revision, time <= now, time, entry.file.name);
+    const Timestamp time = entry.manifest->created_at;
+    return std::tuple(true, entry.manifest->state_summary.position.revision, time <= now, time, entry.file.name);
   });
   return backups;
 }
 
-bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& backup) {
-  const state::Timeline& backup_timeline = backup.summary.timeline;
+bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& manifest) {
+  const state::Timeline& backup_timeline = manifest.state_summary.timeline;
   // A timeline without an id has no changes: its backup stands for the one that was restored.
   const bool is_unchanged = backup_timeline.id.empty() && !backup_timeline.ancestors.empty();
   const std::string& id = is_unchanged ? backup_timeline.ancestors.back().id : backup_timeline.id;
-  const Timestamp time = is_unchanged ? backup_timeline.ancestors.back().ended_at : backup.time;
+  const Timestamp time = is_unchanged ? backup_timeline.ancestors.back().ended_at : manifest.created_at;
   return id == timeline.id ||
          std::ranges::any_of(timeline.ancestors, [&](const auto& entry) { return entry.id == id && time <= entry.ended_at; });
 }
 
-const StoredBackup* find_latest(const std::vector<StoredBackup>& backups) {
+const StoredBackup* find_latest_backup(const std::vector<StoredBackup>& backups) {
   const auto latest = std::ranges::find_if(backups, [&](const StoredBackup& candidate) {
     return candidate.manifest && std::ranges::all_of(backups, [&](const StoredBackup& entry) {
-             return !entry.manifest || is_in_timeline_history(candidate.manifest->summary.timeline, *entry.manifest);
+             return !entry.manifest || is_in_timeline_history(candidate.manifest->state_summary.timeline, *entry.manifest);
            });
   });
   return latest == backups.end() ? nullptr : &*latest;
@@ -101,7 +101,7 @@ const StoredBackup* find_latest(const std::vector<StoredBackup>& backups) {
 void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timeline& timeline) {
   std::erase_if(backups, [&](const StoredBackup& entry) {
     if (!entry.manifest) return false;
-    const state::Timeline& backup_timeline = entry.manifest->summary.timeline;
+    const state::Timeline& backup_timeline = entry.manifest->state_summary.timeline;
     if (!backup_timeline.id.empty()) return backup_timeline.id != timeline.id;
     // It was made between a restore and the start of the nodes.
     return backup_timeline.ancestors.size() != timeline.ancestors.size() || !is_in_timeline_history(timeline, *entry.manifest);
@@ -113,28 +113,28 @@ Result<> mark_verified(const FileRef& file, Timestamp now) {
   return file.storage->put_text(marker_name(file.name, kVerifiedSuffix), format_marker(bytes, now));
 }
 
-Result<> mark_restored(const FileRef& file, Timestamp now) {
+Result<> mark_restore_tested(const FileRef& file, Timestamp now) {
   TRYV(mark_verified(file, now));
   TRY(const std::uint64_t bytes, stored_file_size(file));
   return file.storage->put_text(marker_name(file.name, kRestoredSuffix), format_marker(bytes, now));
 }
 
-Result<std::uint64_t> download(const FileRef& file, const Path& destination, const ProgressCallback& progress) {
+Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination, const ProgressCallback& on_progress) {
   TRY(const std::uint64_t bytes, stored_file_size(file));
   TRY(FileWriter out, FileWriter::create(destination, 0600));
   std::uint64_t done = 0;
   while (done < bytes) {
-    TRY(const std::string chunk, file.storage->get(file.name, done, kDownloadChunkBytes));
+    TRY(const std::string chunk, file.storage->read_range(file.name, done, kDownloadChunkBytes));
     if (chunk.empty()) return fail(errors::BackupReplaced{.backup = file.location()});
     TRYV(out.write(chunk));
     done += chunk.size();
-    if (progress) progress(done, bytes);
+    if (on_progress) on_progress(done, bytes);
   }
   TRYV(out.finish());
   return done;
 }
 
-std::vector<StoredBackup> select_expired(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& age) {
+std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& get_revision_age) {
   std::vector<StoredBackup> out;
   std::size_t verified_count = 0;
   bool have_old = false;
@@ -143,7 +143,7 @@ std::vector<StoredBackup> select_expired(const std::vector<StoredBackup>& backup
       if (verified_count > 0 && !entry.is_incompatible) out.push_back(entry);
       continue;
     }
-    const bool old = age(entry.manifest->summary.position.revision) >= retention.max_age;
+    const bool old = get_revision_age(entry.manifest->state_summary.position.revision) >= retention.max_age;
     const bool keep = verified_count == 0 || (verified_count < retention.max_backups && !(old && have_old));
     if (!keep) out.push_back(entry);
     if (!keep || !entry.is_verified()) continue;
@@ -153,19 +153,19 @@ std::vector<StoredBackup> select_expired(const std::vector<StoredBackup>& backup
   return out;
 }
 
-Result<> remove(const StoredBackup& backup) {
+Result<> remove_backup(const StoredBackup& backup) {
   // Deletes the records last. If that fails, tidy() deletes them later. The reverse order could leave an unverified
   // backup.
   const auto& [storage, name] = backup.file;
   TRYV(storage->remove(name));
   TRYV(storage->remove(marker_name(name, kVerifiedSuffix)));
-  if (backup.restored_at) TRYV(storage->remove(marker_name(name, kRestoredSuffix)));
+  if (backup.restore_tested_at) TRYV(storage->remove(marker_name(name, kRestoredSuffix)));
   return {};
 }
 
-Result<> remove_orphans(Storage& storage) {
-  TRYV(storage.clean_up());
-  TRY(const auto files, storage.list());
+Result<> remove_orphaned_files(Storage& storage) {
+  TRYV(storage.remove_stale_uploads());
+  TRY(const auto files, storage.list_files());
   for (const FileInfo& marker : files) {
     for (const std::string_view suffix : {kVerifiedSuffix, kRestoredSuffix}) {
       if (!marker.name.ends_with(suffix)) continue;

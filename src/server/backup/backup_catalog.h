@@ -20,12 +20,12 @@ namespace cc::backup {
 
 struct StoredBackup {
   FileRef file;
-  std::uint64_t bytes = 0;
-  std::optional<Manifest> manifest;  // nothing if it is unreadable; then `error` has the reason
-  std::string error;
+  std::uint64_t size_bytes = 0;
+  std::optional<Manifest> manifest;  // nothing if it is unreadable; then `read_error` has the reason
+  std::string read_error;
   bool is_incompatible = false;          // unreadable but not damaged: it has another key or another format
   std::optional<Timestamp> verified_at;  // time of the last successful verification of every row
-  std::optional<Timestamp> restored_at;  // time of the last successful trial restore
+  std::optional<Timestamp> restore_tested_at;  // time of the last successful trial restore
   bool is_verified() const { return manifest.has_value() && verified_at.has_value(); }
 };
 
@@ -37,11 +37,11 @@ Result<std::vector<StoredBackup>> list_backups(const std::shared_ptr<Storage>& s
 
 // Whether the backup is of `timeline`, or of one that it descends from and older than the restore that ended that one.
 // A backup that an original makes after a copy was restored from it is not in the history of the copy.
-bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& backup);
+bool is_in_timeline_history(const state::Timeline& timeline, const Manifest& manifest);
 
 // The backup that has all readable ones in its history, with the highest revision of its timeline. Null if there is
 // none: then several timelines have gone on side by side. `backups`: from list_backups().
-const StoredBackup* find_latest(const std::vector<StoredBackup>& backups);
+const StoredBackup* find_latest_backup(const std::vector<StoredBackup>& backups);
 
 // Removes the readable backups of other timelines from the list, so that they are neither counted nor deleted. Also
 // those of earlier ones: a cluster cannot know whether it has replaced its original, or is a copy of it.
@@ -50,10 +50,10 @@ void filter_by_timeline(std::vector<StoredBackup>& backups, const state::Timelin
 // Records in a file beside the backup that every row was verified, or also that a trial restore succeeded. not_found
 // if the backup does not exist.
 Result<> mark_verified(const FileRef& file, Timestamp now);
-Result<> mark_restored(const FileRef& file, Timestamp now);
+Result<> mark_restore_tested(const FileRef& file, Timestamp now);
 
 // Downloads the file to `destination`, which must not exist. After an error there is no file `destination`. Returns its size.
-Result<std::uint64_t> download(const FileRef& file, const Path& destination, const ProgressCallback& progress = {});
+Result<std::uint64_t> download_backup(const FileRef& file, const Path& destination, const ProgressCallback& on_progress = {});
 
 struct RetentionPolicy {
   std::size_t max_backups = 7;
@@ -65,12 +65,12 @@ using RevisionAgeFn = std::function<std::chrono::milliseconds(Revision)>;
 // backups older than max_age it keeps only the newest, so that a restore to that time is possible. Only verified
 // backups count, and the newest of them is always kept. An unverified backup is kept as long as a verified one would
 // be. A damaged one is deleted if there is a newer verified one.
-std::vector<StoredBackup> select_expired(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& age);
+std::vector<StoredBackup> select_expired_backups(const std::vector<StoredBackup>& backups, const RetentionPolicy& retention, const RevisionAgeFn& get_revision_age);
 
 // Also deletes the records of its verification.
-Result<> remove(const StoredBackup& backup);
+Result<> remove_backup(const StoredBackup& backup);
 
 // Deletes the remains of uploads that were interrupted long ago, and records of backups that no longer exist.
-Result<> remove_orphans(Storage& storage);
+Result<> remove_orphaned_files(Storage& storage);
 
 }  // namespace cc::backup

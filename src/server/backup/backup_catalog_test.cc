@@ -20,7 +20,7 @@ using std::chrono::days;
 // A verified backup. A newer revision has existed for this number of days.
 StoredBackup make_verified(int days_ago) {
   Manifest manifest;
-  manifest.summary.position.revision = kRevision - static_cast<Revision>(days_ago);
+  manifest.state_summary.position.revision = kRevision - static_cast<Revision>(days_ago);
   return {.file = {.name = std::to_string(days_ago)}, .manifest = manifest, .verified_at = kNow};
 }
 std::chrono::milliseconds revision_age(Revision revision) {
@@ -32,12 +32,12 @@ StoredBackup not_verified(int days_ago) {
   return stored;
 }
 StoredBackup make_unreadable(int days_ago) {
-  return {.file = {.name = std::to_string(days_ago)}, .error = "damaged"};
+  return {.file = {.name = std::to_string(days_ago)}, .read_error = "damaged"};
 }
 
 std::vector<std::string> removed(const std::vector<StoredBackup>& all, std::size_t max_backups, int max_days) {
   std::vector<std::string> names;
-  for (const StoredBackup& entry : select_expired(all, {.max_backups = max_backups, .max_age = days(max_days)}, revision_age))
+  for (const StoredBackup& entry : select_expired_backups(all, {.max_backups = max_backups, .max_age = days(max_days)}, revision_age))
     names.push_back(entry.file.name);
   return names;
 }
@@ -79,7 +79,7 @@ TEST(Retention, IgnoresForeignFiles) {
 
 StoredBackup make_timeline_backup(int days_ago, const state::Timeline& timeline) {
   StoredBackup stored = make_verified(days_ago);
-  stored.manifest->summary.timeline = timeline;
+  stored.manifest->state_summary.timeline = timeline;
   return stored;
 }
 
@@ -104,7 +104,7 @@ TEST(Folder, ListsBackupsByNameAndReportsUnreadableOnes) {
   const auto all = list_backups(make_local_storage(temp.path()), "").value();
   ASSERT_EQ(all.size(), 1u);
   EXPECT_FALSE(all.front().is_verified());
-  EXPECT_FALSE(all.front().error.empty());
+  EXPECT_FALSE(all.front().read_error.empty());
 }
 
 TEST(Folder, RemovesNotesWithoutABackup) {
@@ -113,21 +113,21 @@ TEST(Folder, RemovesNotesWithoutABackup) {
        {"one.ccbackup", "one.ccbackup.verified", "two.ccbackup.verified", "two.ccbackup.restored", "x.verified"})
     std::ofstream(temp.path() / name) << "text";
   const auto storage = make_local_storage(temp.path());
-  ASSERT_TRUE(remove_orphans(*storage));
+  ASSERT_TRUE(remove_orphaned_files(*storage));
   std::vector<std::string> left;
-  for (const FileInfo& entry : storage->list().value())
+  for (const FileInfo& entry : storage->list_files().value())
     left.push_back(entry.name);
   EXPECT_THAT(left, testing::UnorderedElementsAre("one.ccbackup", "one.ccbackup.verified", "x.verified"));
 }
 
 TEST(Folder, RemembersVerificationUntilTheBackupIsReplaced) {
   const TempDirectory temp;
-  const FileRef file = make_local_file(temp.path() / "one.ccbackup");
+  const FileRef file = make_local_file_ref(temp.path() / "one.ccbackup");
   EXPECT_EQ(mark_verified(file, kNow).error().code, Code::not_found);
   ASSERT_TRUE(file.storage->put_text(file.name, "a backup that can be read"));
-  ASSERT_TRUE(mark_restored(file, kNow));
+  ASSERT_TRUE(mark_restore_tested(file, kNow));
   EXPECT_EQ(list_backups(file.storage, "").value().front().verified_at, kNow);
-  EXPECT_EQ(list_backups(file.storage, "").value().front().restored_at, kNow);
+  EXPECT_EQ(list_backups(file.storage, "").value().front().restore_tested_at, kNow);
   ASSERT_TRUE(file.storage->put_text(file.name, "another"));
   EXPECT_FALSE(list_backups(file.storage, "").value().front().verified_at);
 }
@@ -136,12 +136,12 @@ TEST(Folder, IsReadInRanges) {
   const TempDirectory temp;
   const auto storage = make_local_storage(temp.path() / "made");
   std::ofstream(temp.path() / "from") << "0123456789";
-  ASSERT_TRUE(storage->put("file", temp.path() / "from", {}));
+  ASSERT_TRUE(storage->put_file("file", temp.path() / "from", {}));
   EXPECT_FALSE(std::filesystem::exists(temp.path() / "from")) << "it was moved";
-  EXPECT_EQ(storage->get("file", 0, 4), "0123");
-  EXPECT_EQ(storage->get("file", 8, 4), "89");
-  EXPECT_EQ(storage->get("file", 10, 4), "");
-  EXPECT_EQ(storage->get("nothing", 0, 4).error().code, Code::not_found);
+  EXPECT_EQ(storage->read_range("file", 0, 4), "0123");
+  EXPECT_EQ(storage->read_range("file", 8, 4), "89");
+  EXPECT_EQ(storage->read_range("file", 10, 4), "");
+  EXPECT_EQ(storage->read_range("nothing", 0, 4).error().code, Code::not_found);
 }
 
 }  // namespace

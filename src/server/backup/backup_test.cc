@@ -53,20 +53,20 @@ class BackupTest : public testing::Test {
     ASSERT_TRUE(state_->apply(state_->position().applied_index + 1, command.SerializeAsString()));
     ASSERT_TRUE(state_->commit());
   }
-  Result<CreateResult> create_backup(const Path& to, std::string_view key = kKey) {
-    return create({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7}, to, key, Timestamp(std::chrono::hours(24)));
+  Result<CreateBackupResult> create_test_backup(const Path& to, std::string_view key = kKey) {
+    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7}, to, key, Timestamp(std::chrono::hours(24)));
   }
   Result<Manifest> verified(const Path& file, VerifyLevel level = VerifyLevel::rows, std::string_view key = kKey) {
-    return verify(make_local_file(file), key, level, scratch_);
+    return verify_backup(make_local_file_ref(file), key, level, scratch_);
   }
   // Creates a backup with a history, and includes `dump` if it is not empty.
-  Result<CreateResult> backed_up_with(ArchiveSummary history, const std::string& dump = {}, std::string_view key = kKey) {
+  Result<CreateBackupResult> backed_up_with(ArchiveSummary history, const std::string& dump = {}, std::string_view key = kKey) {
     std::filesystem::remove(file_);
     const auto callback = [&](const Path&, const Path& to) -> Result<ArchiveSummary> {
       if (!dump.empty()) TRYV(write_file(to, dump));
       return history;
     };
-    return create({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .dump_archive = callback}, file_, key, Timestamp());
+    return create_backup({.state_file = state_file_, .scratch_dir = scratch_, .node_id = 7, .dump_archive = callback}, file_, key, Timestamp());
   }
   // Packs a tar with these names and adds the checksum of an unencrypted backup.
   void pack_by_hand(const std::vector<std::string>& names) {
@@ -94,33 +94,33 @@ class BackupTest : public testing::Test {
 };
 
 TEST_F(BackupTest, HasAManifestOfItsContents) {
-  const auto created = create_backup(file_);
+  const auto created = create_test_backup(file_);
   ASSERT_TRUE(created) << created.error().message;
-  const Manifest manifest = read_manifest(make_local_file(file_), kKey).value();
-  EXPECT_EQ(manifest.summary.configs, 20u);
-  EXPECT_EQ(manifest.summary.position.revision, 21u);
-  EXPECT_EQ(manifest.summary.position.cluster_id, "01J0000000000000000000CLUS");
+  const Manifest manifest = read_manifest(make_local_file_ref(file_), kKey).value();
+  EXPECT_EQ(manifest.state_summary.config_count, 20u);
+  EXPECT_EQ(manifest.state_summary.position.revision, 21u);
+  EXPECT_EQ(manifest.state_summary.position.cluster_id, "01J0000000000000000000CLUS");
   EXPECT_EQ(manifest.node_id, 7);
-  EXPECT_EQ(manifest.name(), "19700102T000000Z-r21");
-  EXPECT_EQ(created->bytes, std::filesystem::file_size(file_));
+  EXPECT_EQ(manifest.backup_name(), "19700102T000000Z-r21");
+  EXPECT_EQ(created->size_bytes, std::filesystem::file_size(file_));
 }
 
 TEST_F(BackupTest, ChoosesItsNameInAFolder) {
-  const auto created = create_backup(directory_.path() / "backups");
+  const auto created = create_test_backup(directory_.path() / "backups");
   ASSERT_TRUE(created) << created.error().message;
   EXPECT_THAT(files(), ElementsAre("19700102T000000Z-r21.ccbackup"));
-  EXPECT_EQ(create_backup(directory_.path() / "backups").error().code, Code::already_exists) << "it overwrites nothing";
+  EXPECT_EQ(create_test_backup(directory_.path() / "backups").error().code, Code::already_exists) << "it overwrites nothing";
 }
 
 TEST_F(BackupTest, IsWrittenToAStorage) {
   const auto storage = make_local_storage(directory_.path() / "backups");
-  const CreateOptions source{.state_file = state_file_, .scratch_dir = scratch_};
-  const auto created = create(source, storage, kKey, Timestamp());
+  const CreateBackupOptions source{.state_file = state_file_, .scratch_dir = scratch_};
+  const auto created = create_backup(source, storage, kKey, Timestamp());
   ASSERT_TRUE(created) << created.error().message;
   EXPECT_THAT(files(), ElementsAre("19700101T000000Z-r21.ccbackup"));
-  EXPECT_TRUE(verify(created->file, kKey, VerifyLevel::rows, scratch_));
+  EXPECT_TRUE(verify_backup(created->file, kKey, VerifyLevel::rows, scratch_));
   EXPECT_FALSE(std::filesystem::exists(scratch_));
-  EXPECT_EQ(create(source, storage, kKey, Timestamp()).error().code, Code::already_exists);
+  EXPECT_EQ(create_backup(source, storage, kKey, Timestamp()).error().code, Code::already_exists);
 }
 
 TEST_F(BackupTest, RemovesTheFilesOfAKilledBackup) {
@@ -130,23 +130,23 @@ TEST_F(BackupTest, RemovesTheFilesOfAKilledBackup) {
     std::ofstream(path / "state.db") << "half of a state";
   }
   std::ofstream(scratch_ / "of-another-user") << "stays";
-  ASSERT_TRUE(create_backup(file_));
+  ASSERT_TRUE(create_test_backup(file_));
   EXPECT_FALSE(std::filesystem::exists(killed));
   EXPECT_TRUE(std::filesystem::exists(other / "state.db")) << "of another program";
   EXPECT_TRUE(std::filesystem::exists(scratch_ / "of-another-user"));
 }
 
 TEST_F(BackupTest, RestoresTheState) {
-  ASSERT_TRUE(create_backup(file_));
-  const std::string then = state_->checksum().value();
+  ASSERT_TRUE(create_test_backup(file_));
+  const std::string then = state_->compute_checksum().value();
   publish("later", "later");
   const Path copy = directory_.path() / "copy.db";
-  ASSERT_TRUE(extract(make_local_file(file_), kKey, copy));
-  EXPECT_EQ(state::State::open(copy).value()->checksum().value(), then);
+  ASSERT_TRUE(extract_backup(make_local_file_ref(file_), kKey, copy));
+  EXPECT_EQ(state::State::open(copy).value()->compute_checksum().value(), then);
 }
 
 TEST_F(BackupTest, LeavesNoTemporaryFiles) {
-  ASSERT_TRUE(create_backup(file_));
+  ASSERT_TRUE(create_test_backup(file_));
   ASSERT_TRUE(verified(file_));
   EXPECT_FALSE(std::filesystem::exists(scratch_));
   EXPECT_THAT(files(), ElementsAre("one.ccbackup"));
@@ -157,7 +157,7 @@ TEST_F(BackupTest, LeavesNoFilesWhenItIsStopped) {
     std::stop_source stop;
     if (immediately) stop.request_stop();
     const auto stop_while_packing = [&](std::uint64_t, std::uint64_t) { stop.request_stop(); };
-    const auto created = create({.state_file = state_file_, .scratch_dir = scratch_, .stop = stop.get_token()}, file_, kKey, Timestamp(),
+    const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .stop = stop.get_token()}, file_, kKey, Timestamp(),
                              stop_while_packing);
     ASSERT_FALSE(created);
     EXPECT_EQ(created.error().code, Code::unavailable);
@@ -167,25 +167,25 @@ TEST_F(BackupTest, LeavesNoFilesWhenItIsStopped) {
 }
 
 TEST_F(BackupTest, StopsTheVerification) {
-  ASSERT_TRUE(create_backup(file_));
+  ASSERT_TRUE(create_test_backup(file_));
   std::stop_source stop;
   const auto stop_while_reading = [&](std::uint64_t, std::uint64_t) { stop.request_stop(); };
-  const auto rows = verify(make_local_file(file_), kKey, VerifyLevel::rows, scratch_, stop_while_reading, {}, stop.get_token());
+  const auto rows = verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, stop_while_reading, {}, stop.get_token());
   ASSERT_FALSE(rows);
   EXPECT_EQ(rows.error().code, Code::unavailable);
   const FileRef in_storage{make_local_storage(file_.parent_path(), stop.get_token()), file_.filename().string()};
-  EXPECT_EQ(verify(in_storage, kKey, VerifyLevel::checksums, scratch_).error().code, Code::unavailable);
+  EXPECT_EQ(verify_backup(in_storage, kKey, VerifyLevel::checksums, scratch_).error().code, Code::unavailable);
   EXPECT_FALSE(std::filesystem::exists(scratch_));
 }
 
 TEST_F(BackupTest, NeedsItsEncryptionKey) {
-  ASSERT_TRUE(create_backup(file_));
+  ASSERT_TRUE(create_test_backup(file_));
   EXPECT_THAT(verified(file_, VerifyLevel::checksums, "another key").error(), HasReason("backup_sealed_with_other_key"));
   EXPECT_THAT(verified(file_, VerifyLevel::checksums, "").error(), HasReason("backup_sealed"));
 }
 
 TEST_F(BackupTest, IsAnOrdinaryTarWithoutEncryption) {
-  ASSERT_TRUE(create_backup(file_, ""));
+  ASSERT_TRUE(create_test_backup(file_, ""));
   ASSERT_TRUE(verified(file_, VerifyLevel::rows, ""));
   const auto listed = run_process({"tar", "--zstd", "-tf", file_.string()}, "", {});
   ASSERT_TRUE(listed) << listed.error().message;
@@ -196,7 +196,7 @@ TEST_F(BackupTest, IsAnOrdinaryTarWithoutEncryption) {
 TEST_F(BackupTest, DetectsAnyChangedByte) {
   for (const std::string_view key : {kKey, std::string_view()}) {
     std::filesystem::remove(file_);
-    ASSERT_TRUE(create_backup(file_, key));
+    ASSERT_TRUE(create_test_backup(file_, key));
     const std::string good = read_file(file_).value();
     ASSERT_GT(good.size(), 1000u);
     for (std::size_t at = 0; at < good.size(); at += at < 200 || at + 200 > good.size() ? 1 : 97) {
@@ -205,7 +205,7 @@ TEST_F(BackupTest, DetectsAnyChangedByte) {
       std::ofstream(file_, std::ios::binary) << bad;
       ASSERT_FALSE(verified(file_, VerifyLevel::checksums, key)) << "byte " << at << " of " << good.size();
       const Path copy = directory_.path() / "copy.db";
-      ASSERT_FALSE(extract(make_local_file(file_), key, copy));
+      ASSERT_FALSE(extract_backup(make_local_file_ref(file_), key, copy));
       ASSERT_FALSE(std::filesystem::exists(copy)) << "nothing of it is used";
     }
   }
@@ -214,7 +214,7 @@ TEST_F(BackupTest, DetectsAnyChangedByte) {
 TEST_F(BackupTest, DetectsATruncatedFile) {
   for (const std::string_view key : {kKey, std::string_view()}) {
     std::filesystem::remove(file_);
-    ASSERT_TRUE(create_backup(file_, key));
+    ASSERT_TRUE(create_test_backup(file_, key));
     const auto size = std::filesystem::file_size(file_);
     for (const std::uintmax_t left : {size - 1, size - 40, size / 2, std::uintmax_t{60}, std::uintmax_t{0}}) {
       std::filesystem::resize_file(file_, left);
@@ -224,10 +224,10 @@ TEST_F(BackupTest, DetectsATruncatedFile) {
 }
 
 TEST_F(BackupTest, RejectsNewerFormats) {
-  Manifest manifest{.format = kFormatVersion + 1, .product_version = "9.9.9"};
+  Manifest manifest{.format_version = kFormatVersion + 1, .product_version = "9.9.9"};
   EXPECT_THAT(Manifest::decode(manifest.encode()).error(), HasReason("backup_too_new", {{"version", "9.9.9"}}));
-  manifest.format = kFormatVersion;
-  manifest.summary.schema_version = 999;
+  manifest.format_version = kFormatVersion;
+  manifest.state_summary.schema_version = 999;
   EXPECT_EQ(Manifest::decode(manifest.encode()).error().code, Code::invalid_argument);
 }
 
@@ -245,7 +245,7 @@ TEST_F(BackupTest, RecordsWhereTheArchiveIsAndItsPosition) {
   EXPECT_EQ(manifest.archive->revision, 20u);
   EXPECT_EQ(manifest.archive->last_release_id, 19u);
   EXPECT_EQ(manifest.archive->last_audit_id, 18u);
-  EXPECT_EQ(extract_dump(make_local_file(file_), kKey, directory_.path() / "dump").error().code, Code::not_found);
+  EXPECT_EQ(extract_archive_dump(make_local_file_ref(file_), kKey, directory_.path() / "dump").error().code, Code::not_found);
   EXPECT_FALSE(std::filesystem::exists(directory_.path() / "dump"));
 }
 
@@ -256,7 +256,7 @@ TEST_F(BackupTest, RecordsWhyThePositionOfTheArchiveIsUnknown) {
 
 TEST_F(BackupTest, FailsIfItsArchiveCannotBeDumped) {
   const auto callback = [](const Path&, const Path&) { return Result<ArchiveSummary>(fail(Code::unavailable, "no database")); };
-  const auto created = create({.state_file = state_file_, .scratch_dir = scratch_, .dump_archive = callback}, file_, kKey, Timestamp());
+  const auto created = create_backup({.state_file = state_file_, .scratch_dir = scratch_, .dump_archive = callback}, file_, kKey, Timestamp());
   EXPECT_THAT(created.error().message, HasSubstr("no database"));
   EXPECT_THAT(files(), IsEmpty());
   EXPECT_FALSE(std::filesystem::exists(scratch_));
@@ -270,16 +270,16 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
     read = read_file(file).value();
     return {};
   };
-  const Manifest manifest = verify(make_local_file(file_), kKey, VerifyLevel::rows, scratch_, {}, callback).value();
+  const Manifest manifest = verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, {}, callback).value();
   EXPECT_EQ(read, dump);
   EXPECT_EQ(manifest.archive->dump_bytes, dump.size());
   EXPECT_EQ(manifest.archive->dump_sha256, sha256_hex(dump));
   const Path state = directory_.path() / "copy.db", beside = directory_.path() / "dump";
-  ASSERT_TRUE(extract(make_local_file(file_), kKey, state, {}, beside));
+  ASSERT_TRUE(extract_backup(make_local_file_ref(file_), kKey, state, {}, beside));
   EXPECT_EQ(read_file(beside).value(), dump);
-  EXPECT_EQ(state::State::open(state).value()->checksum().value(), state_->checksum().value());
+  EXPECT_EQ(state::State::open(state).value()->compute_checksum().value(), state_->compute_checksum().value());
   std::filesystem::remove(beside);
-  ASSERT_TRUE(extract_dump(make_local_file(file_), kKey, beside));
+  ASSERT_TRUE(extract_archive_dump(make_local_file_ref(file_), kKey, beside));
   EXPECT_EQ(read_file(beside).value(), dump);
   EXPECT_FALSE(std::filesystem::exists(scratch_));
 }
@@ -287,8 +287,8 @@ TEST_F(BackupTest, ContainsTheDumpOfTheArchive) {
 TEST_F(BackupTest, FailsVerificationIfTheDumpIsInvalid) {
   ASSERT_TRUE(backed_up_with(kSomewhere, "a dump"));
   const auto refuse = [](const Manifest&, const Path&) { return Result<>(fail(Code::corruption, "no dump")); };
-  EXPECT_EQ(verify(make_local_file(file_), kKey, VerifyLevel::rows, scratch_, {}, refuse).error().message, "no dump");
-  EXPECT_TRUE(verify(make_local_file(file_), kKey, VerifyLevel::checksums, scratch_, {}, refuse)) << "it is not read";
+  EXPECT_EQ(verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::rows, scratch_, {}, refuse).error().message, "no dump");
+  EXPECT_TRUE(verify_backup(make_local_file_ref(file_), kKey, VerifyLevel::checksums, scratch_, {}, refuse)) << "it is not read";
 }
 
 TEST_F(BackupTest, DetectsAnyChangedByteOfTheDump) {
@@ -300,7 +300,7 @@ TEST_F(BackupTest, DetectsAnyChangedByteOfTheDump) {
       bad[at] = static_cast<char>(bad[at] ^ 1);
       std::ofstream(file_, std::ios::binary) << bad;
       ASSERT_FALSE(verified(file_, VerifyLevel::checksums, key)) << at;
-      ASSERT_FALSE(extract_dump(make_local_file(file_), key, directory_.path() / "dump"));
+      ASSERT_FALSE(extract_archive_dump(make_local_file_ref(file_), key, directory_.path() / "dump"));
       ASSERT_FALSE(std::filesystem::exists(directory_.path() / "dump")) << "nothing of it is used";
     }
   }
@@ -312,7 +312,7 @@ TEST_F(BackupTest, RejectsFilesThatAreNotInTheManifest) {
                            "archive.dump"},
                           "", {})
                   ->succeeded());
-  ASSERT_TRUE(extract(make_local_file(file_), "", directory_.path() / "state.db.then"));
+  ASSERT_TRUE(extract_backup(make_local_file_ref(file_), "", directory_.path() / "state.db.then"));
   state_.reset();
   std::filesystem::rename(directory_.path() / "state.db.then", state_file_);
   pack_by_hand({"manifest.json", "state.db", "archive.dump"});
@@ -328,7 +328,7 @@ TEST_F(BackupTest, RejectsFilesThatAreNotInTheManifest) {
 }
 
 TEST_F(BackupTest, ContainsOnlyManifestAndStateWithoutAnArchive) {
-  ASSERT_TRUE(create_backup(file_, ""));
+  ASSERT_TRUE(create_test_backup(file_, ""));
   const auto listed = run_process({"tar", "--zstd", "-tf", file_.string()}, "", {});
   EXPECT_EQ(listed->stdout_text, "manifest.json\nstate.db\n");
   const Manifest manifest = verified(file_, VerifyLevel::rows, "").value();

@@ -19,7 +19,7 @@ std::uint64_t uint_member(const json::object& object, std::string_view name) {
 }
 // Throws for an invalid time, as the other functions do.
 Timestamp time_member(const json::object& object, std::string_view name) {
-  return parse_time(string_member(object, name)).value();
+  return parse_timestamp(string_member(object, name)).value();
 }
 
 std::string base64_member(const json::object& object, std::string_view name) {
@@ -30,7 +30,7 @@ std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& i
   std::set<state::AccessSnapshot::RoleGrant> grants;
   for (const json::value& item : items) {
     const json::object& grant = item.as_object();
-    grants.insert(state::AccessSnapshot::RoleGrant{.user = string_member(grant, "user"),
+    grants.insert(state::AccessSnapshot::RoleGrant{.grantee = string_member(grant, "user"),
                                                 .role = string_member(grant, "role"),
                                                 .environment = string_member(grant, "environment"),
                                                 .application = string_member(grant, "application"),
@@ -42,7 +42,7 @@ std::set<state::AccessSnapshot::RoleGrant> read_role_grants(const json::array& i
 json::array role_grants_to_json(const std::set<state::AccessSnapshot::RoleGrant>& grants) {
   json::array items;
   for (const auto& grant : grants) {
-    items.push_back(json::object{{"user", grant.user},
+    items.push_back(json::object{{"user", grant.grantee},
                                {"role", grant.role},
                                {"environment", grant.environment},
                                {"application", grant.application},
@@ -55,7 +55,7 @@ state::AccessSnapshot read_access(const json::object& object) {
   state::AccessSnapshot access;
   for (const json::value& item : object.at("users").as_array()) {
     const json::object& user = item.as_object();
-    access.users[string_member(user, "name")] = {.created_ms = user.at("created_ms").to_number<std::int64_t>(),
+    access.accounts_by_name[string_member(user, "name")] = {.created_at_ms = user.at("created_ms").to_number<std::int64_t>(),
                                            .disabled = user.at("disabled").as_bool(),
                                            .password_hash = base64_member(user, "sealed"),
                                            .groups = string_member(user, "groups"),
@@ -66,28 +66,28 @@ state::AccessSnapshot read_access(const json::object& object) {
   access.team_grants = read_role_grants(object.at("team_grants").as_array());
   const json::object& owners = object.at("owners").as_object();
   for (const auto& item : owners)
-    access.owners.emplace(std::string(item.key()), string_member(owners, item.key()));
+    access.owner_team_by_resource.emplace(std::string(item.key()), string_member(owners, item.key()));
   for (const json::value& item : object.at("team_members").as_array()) {
     const json::object& member = item.as_object();
-    access.team_members.insert(state::AccessSnapshot::Member{.team = string_member(member, "team"),
+    access.team_members.insert(state::AccessSnapshot::TeamMembership{.team = string_member(member, "team"),
                                                           .is_group = member.at("is_group").as_bool(),
                                                           .name = string_member(member, "name"),
-                                                          .admin = member.at("admin").as_bool()});
+                                                          .is_admin = member.at("admin").as_bool()});
   }
   for (const json::value& item : object.at("keys").as_array()) {
     const json::object& key = item.as_object();
-    access.access_keys[string_member(key, "id")] = {.encrypted_text = base64_member(key, "sealed"),
+    access.access_keys_by_id[string_member(key, "id")] = {.encrypted_key = base64_member(key, "sealed"),
                                        .applications = string_member(key, "applications")};
   }
   for (const json::value& item : object.at("subscriptions").as_array())
-    access.subscriptions.insert(std::string(item.as_string()));
+    access.subscription_hashes.insert(std::string(item.as_string()));
   for (const json::value& item : object.at("anonymous_read").as_array())
-    access.anonymous_read.insert(std::string(item.as_string()));
+    access.anonymous_read_scopes.insert(std::string(item.as_string()));
   for (const json::value& item : object.at("withdrawn").as_array())
-    access.withdrawn_requests.insert(item.to_number<std::uint64_t>());
+    access.withdrawn_request_numbers.insert(item.to_number<std::uint64_t>());
   for (const json::value& item : object.at("sent_back").as_array())
-    access.sent_back_requests.insert(item.to_number<std::uint64_t>());
-  access.keyring = base64_member(object, "keyring");
+    access.sent_back_request_numbers.insert(item.to_number<std::uint64_t>());
+  access.wrapped_keyring = base64_member(object, "keyring");
   return access;
 }
 
@@ -95,9 +95,9 @@ json::object access_to_json(const state::AccessSnapshot& access) {
   json::array users;
   json::array members;
   json::array keys;
-  for (const auto& [name, user] : access.users) {
+  for (const auto& [name, user] : access.accounts_by_name) {
     users.push_back(json::object{{"name", name},
-                                 {"created_ms", user.created_ms},
+                                 {"created_ms", user.created_at_ms},
                                  {"disabled", user.disabled},
                                  {"disabled_by_directory", user.disabled_by_directory},
                                  {"groups", user.groups},
@@ -106,25 +106,25 @@ json::object access_to_json(const state::AccessSnapshot& access) {
   }
   for (const auto& member : access.team_members) {
     members.push_back(json::object{
-        {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.admin}});
+        {"team", member.team}, {"is_group", member.is_group}, {"name", member.name}, {"admin", member.is_admin}});
   }
-  for (const auto& [id, key] : access.access_keys)
-    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.encrypted_text)}, {"applications", key.applications}});
+  for (const auto& [id, key] : access.access_keys_by_id)
+    keys.push_back(json::object{{"id", id}, {"sealed", to_base64(key.encrypted_key)}, {"applications", key.applications}});
   json::object out;
   out["users"] = std::move(users);
   out["grants"] = role_grants_to_json(access.grants);
   out["team_grants"] = role_grants_to_json(access.team_grants);
   out["team_members"] = std::move(members);
   json::object owners;
-  for (const auto& [owned, team] : access.owners)
+  for (const auto& [owned, team] : access.owner_team_by_resource)
     owners[owned] = team;
   out["owners"] = std::move(owners);
   out["keys"] = std::move(keys);
-  out["subscriptions"] = json::array(access.subscriptions.begin(), access.subscriptions.end());
-  out["anonymous_read"] = json::array(access.anonymous_read.begin(), access.anonymous_read.end());
-  out["withdrawn"] = json::array(access.withdrawn_requests.begin(), access.withdrawn_requests.end());
-  out["sent_back"] = json::array(access.sent_back_requests.begin(), access.sent_back_requests.end());
-  out["keyring"] = to_base64(access.keyring);
+  out["subscriptions"] = json::array(access.subscription_hashes.begin(), access.subscription_hashes.end());
+  out["anonymous_read"] = json::array(access.anonymous_read_scopes.begin(), access.anonymous_read_scopes.end());
+  out["withdrawn"] = json::array(access.withdrawn_request_numbers.begin(), access.withdrawn_request_numbers.end());
+  out["sent_back"] = json::array(access.sent_back_request_numbers.begin(), access.sent_back_request_numbers.end());
+  out["keyring"] = to_base64(access.wrapped_keyring);
   return out;
 }
 
@@ -136,16 +136,16 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
                             .revision = uint_member(object, "revision"),
                             .last_release_id = uint_member(object, "last_release"),
                             .last_audit_id = uint_member(object, "last_audit"),
-                            .last_change_request = uint_member(object, "last_change_request"),
+                            .last_change_request_number = uint_member(object, "last_change_request"),
                             .release_number_floor = uint_member(object, "version_floor"),
-                            .access = read_access(object.at("access").as_object())};
+                            .access_snapshot = read_access(object.at("access").as_object())};
   if (const json::value* const member = object.if_contains("forgotten"); member != nullptr && !member->is_null()) {
     const json::object& purged = member->as_object();
     changes.purge_watermark = {uint_member(purged, "release"), uint_member(purged, "revision"), time_member(purged, "time")};
   }
   for (const json::value& item : object.at("configs").as_array()) {
     const json::object& config = item.as_object();
-    changes.configs.push_back({.address = string_member(config, "key"),
+    changes.config_changes.push_back({.address = string_member(config, "key"),
                              .release_number = uint_member(config, "version"),
                              .deleted = config.at("deleted").as_bool(),
                              .author = string_member(config, "author"),
@@ -154,7 +154,7 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
   }
   for (const json::value& item : object.at("others").as_array()) {
     const json::object& other = item.as_object();
-    changes.other_changes.push_back({.action = string_member(other, "action"),
+    changes.non_config_changes.push_back({.action = string_member(other, "action"),
                             .target = string_member(other, "target"),
                             .actor = string_member(other, "actor"),
                             .time = time_member(other, "time")});
@@ -164,7 +164,7 @@ state::ChangesSinceBackup read_changes(const json::object& object) {
 
 json::value purge_watermark_to_json(const state::PurgeWatermark& purged) {
   if (purged.revision == 0) return nullptr;
-  return {{"release", purged.release_id}, {"revision", purged.revision}, {"time", format_time(purged.time)}};
+  return {{"release", purged.release_id}, {"revision", purged.revision}, {"time", format_timestamp(purged.deleted_at)}};
 }
 
 }  // namespace
@@ -172,34 +172,34 @@ json::value purge_watermark_to_json(const state::PurgeWatermark& purged) {
 json::object to_json(const state::ChangesSinceBackup& changes) {
   json::array configs;
   json::array others;
-  configs.reserve(changes.configs.size());
-  others.reserve(changes.other_changes.size());
-  for (const auto& config : changes.configs) {
+  configs.reserve(changes.config_changes.size());
+  others.reserve(changes.non_config_changes.size());
+  for (const auto& config : changes.config_changes) {
     configs.push_back({{"key", config.address},
                        {"version", config.release_number},
                        {"deleted", config.deleted},
                        {"author", config.author},
-                       {"time", format_time(config.time)},
+                       {"time", format_timestamp(config.time)},
                        {"only_gray", config.gray_only}});
   }
-  for (const auto& other : changes.other_changes) {
+  for (const auto& other : changes.non_config_changes) {
     others.push_back({{"action", other.action},
                       {"target", other.target},
                       {"actor", other.actor},
-                      {"time", format_time(other.time)}});
+                      {"time", format_timestamp(other.time)}});
   }
   return {{"cluster_id", changes.cluster_id},
           {"from_revision", changes.backup_revision},
-          {"found", format_time(changes.compared_at)},
+          {"found", format_timestamp(changes.compared_at)},
           {"applied", changes.applied_index},
           {"revision", changes.revision},
           {"last_release", changes.last_release_id},
           {"last_audit", changes.last_audit_id},
-          {"last_change_request", changes.last_change_request},
+          {"last_change_request", changes.last_change_request_number},
           {"version_floor", changes.release_number_floor},
           {"configs", std::move(configs)},
           {"others", std::move(others)},
-          {"access", access_to_json(changes.access)},
+          {"access", access_to_json(changes.access_snapshot)},
           {"forgotten", purge_watermark_to_json(changes.purge_watermark)}};
 }
 

@@ -90,17 +90,17 @@ Timestamp to_timestamp(absl::Time time) {
 
 }  // namespace
 
-Result<CronSchedule> CronSchedule::parse(std::string_view text) {
+Result<CronSchedule> CronSchedule::parse(std::string_view expression) {
   CronSchedule cron;
-  cron.text_ = std::string(trim(text));
-  std::string_view rest = cron.text_;
+  cron.expression_ = std::string(trim(expression));
+  std::string_view rest = cron.expression_;
   for (const std::string_view prefix : {"CRON_TZ=", "TZ="}) {
     if (!rest.starts_with(prefix)) continue;
-    cron.zone_ = std::string(rest.substr(prefix.size(), rest.find(' ') - prefix.size()));
+    cron.time_zone_ = std::string(rest.substr(prefix.size(), rest.find(' ') - prefix.size()));
     rest = trim(rest.substr(std::min(rest.find(' '), rest.size())));
     absl::TimeZone zone;
-    if (cron.zone_.empty() || !absl::LoadTimeZone(cron.zone_, &zone)) {
-      return fail(errors::CronZoneUnknown{.zone = cron.zone_});
+    if (cron.time_zone_.empty() || !absl::LoadTimeZone(cron.time_zone_, &zone)) {
+      return fail(errors::CronZoneUnknown{.zone = cron.time_zone_});
     }
   }
   const auto named = std::ranges::find(kAliases, rest, &std::pair<std::string_view, std::string_view>::first);
@@ -109,7 +109,7 @@ Result<CronSchedule> CronSchedule::parse(std::string_view text) {
   for (const std::string_view part : split(rest, ' '))
     if (!part.empty()) parsed.push_back(part);
   if (parsed.size() != fields().size()) {
-    return fail(errors::CronFieldCount{.text = text, .count = parsed.size()});
+    return fail(errors::CronFieldCount{.text = expression, .count = parsed.size()});
   }
   const auto read = [&](std::size_t field, auto& into) -> Result<> {
     TRY(const auto values, parse_cron_field(fields().at(field), parsed[field]));
@@ -122,13 +122,13 @@ Result<CronSchedule> CronSchedule::parse(std::string_view text) {
   TRYV(read(2, cron.days_));
   TRYV(read(3, cron.months_));
   TRYV(read(4, cron.weekdays_));
-  cron.every_hour_ = parsed[1].starts_with('*');
+  cron.any_hour_ = parsed[1].starts_with('*');
   cron.any_day_ = parsed[2].starts_with('*');
   cron.any_weekday_ = parsed[4].starts_with('*');
   return cron;
 }
 
-bool CronSchedule::matches(std::chrono::sys_days day) const {
+bool CronSchedule::matches_day(std::chrono::sys_days day) const {
   const std::chrono::year_month_day date(day);
   if (!months_.test(static_cast<unsigned>(date.month()))) return false;
   const bool day_matches = days_.test(static_cast<unsigned>(date.day()));
@@ -152,22 +152,22 @@ std::chrono::minutes CronSchedule::max_interval() const {
   constexpr int kDays = 2 * 28 * 366;
   std::optional<std::chrono::days> before;
   for (std::chrono::days day{0}; day.count() < kDays; ++day) {
-    if (!matches(std::chrono::sys_days(day))) continue;
+    if (!matches_day(std::chrono::sys_days(day))) continue;
     if (before) max_gap = std::max<minutes>(max_gap, day - *before + *first - *last);
     before = day;
   }
   return before ? max_gap : minutes(0);
 }
 
-Result<Timestamp> CronSchedule::next(Timestamp after) const {
+Result<Timestamp> CronSchedule::next_run_time(Timestamp after) const {
   absl::TimeZone zone = absl::LocalTimeZone();
-  if (!zone_.empty()) absl::LoadTimeZone(zone_, &zone);
+  if (!time_zone_.empty()) absl::LoadTimeZone(time_zone_, &zone);
   const absl::Time since = absl::FromUnixMillis(after.time_since_epoch().count());
   const absl::CivilDay first(zone.At(since).cs);
   constexpr int kDays = 40 * 366;
   for (int i = 0; i < kDays; ++i) {
     const absl::CivilDay day = first + i;
-    if (!matches(std::chrono::sys_days(std::chrono::days(day - absl::CivilDay(1970, 1, 1))))) continue;
+    if (!matches_day(std::chrono::sys_days(std::chrono::days(day - absl::CivilDay(1970, 1, 1))))) continue;
     std::optional<absl::Time> earliest;
     const auto consider = [&](absl::Time at) {
       if (at > since && (!earliest || at < *earliest)) earliest = at;
@@ -178,21 +178,21 @@ Result<Timestamp> CronSchedule::next(Timestamp after) const {
       const absl::TimeZone::TimeInfo at =
           zone.At(absl::CivilSecond(day.year(), day.month(), day.day(), minute / 60, minute % 60));
       if (at.kind == absl::TimeZone::TimeInfo::SKIPPED) {
-        if (!every_hour_) consider(at.trans);
+        if (!any_hour_) consider(at.trans);
       } else {
         consider(at.pre);
-        if (every_hour_) consider(at.post);
+        if (any_hour_) consider(at.post);
       }
       if (earliest && at.kind == absl::TimeZone::TimeInfo::UNIQUE) break;  // all later candidates are later
     }
     if (earliest) return to_timestamp(*earliest);
   }
-  return fail(errors::CronNeverDue{.text = text_});
+  return fail(errors::CronNeverDue{.text = expression_});
 }
 
-Result<> validate_cron(std::string_view text) {
-  TRY(const CronSchedule cron, CronSchedule::parse(text));
-  TRYV(cron.next(Timestamp()));
+Result<> validate_cron(std::string_view expression) {
+  TRY(const CronSchedule cron, CronSchedule::parse(expression));
+  TRYV(cron.next_run_time(Timestamp()));
   return {};
 }
 

@@ -18,30 +18,30 @@ class CronSchedule {
   // numbers, names (jan, mon), ranges and steps, separated by commas. If neither of the two day fields begins with
   // "*", one of them must match; otherwise both. Also parses @hourly, @daily, @midnight, @weekly, @monthly, @yearly
   // and @annually. invalid_argument with the invalid part.
-  static Result<CronSchedule> parse(std::string_view text);
+  static Result<CronSchedule> parse(std::string_view expression);
 
   // The first matching time after `after`. Daylight saving time: times in the skipped hour are moved to its end.
   // Times in the repeated hour match only the first time, but with "*" as the hour both times. invalid_argument if
   // there is no such time within the next forty years ("0 0 31 2 *").
-  Result<Timestamp> next(Timestamp after) const;
+  Result<Timestamp> next_run_time(Timestamp after) const;
 
   // The longest time between two matching times, without the effects of daylight saving time. Zero if there is none.
   std::chrono::minutes max_interval() const;
 
  private:
-  bool matches(std::chrono::sys_days day) const;
+  bool matches_day(std::chrono::sys_days day) const;
 
   std::bitset<60> minutes_;
   std::bitset<24> hours_;
   std::bitset<32> days_;
   std::bitset<13> months_;
   std::bitset<7> weekdays_;
-  bool every_hour_ = false, any_day_ = false, any_weekday_ = false;  // whether the field begins with "*"
-  std::string zone_;                                                 // empty for the machine's time zone
-  std::string text_;
+  bool any_hour_ = false, any_day_ = false, any_weekday_ = false;  // whether the field begins with "*"
+  std::string time_zone_;                                                 // empty for the machine's time zone
+  std::string expression_;
 };
 
 // Refuses an invalid schedule, and one without a next time.
-Result<> validate_cron(std::string_view text);
+Result<> validate_cron(std::string_view expression);
 
 }  // namespace cc::backup

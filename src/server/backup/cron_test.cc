@@ -16,10 +16,10 @@ using testing::HasSubstr;
 std::vector<std::string> times(std::string_view cron, std::string_view after, int count = 3) {
   std::vector<std::string> out;
   const CronSchedule parsed = CronSchedule::parse(cron).value();
-  Timestamp at = parse_time(after).value();
+  Timestamp at = parse_timestamp(after).value();
   while (count-- > 0) {
-    at = parsed.next(at).value();
-    const std::string text = format_time(at);
+    at = parsed.next_run_time(at).value();
+    const std::string text = format_timestamp(at);
     EXPECT_TRUE(text.ends_with(":00.000Z")) << text;
     out.push_back(text.substr(0, 16));
   }

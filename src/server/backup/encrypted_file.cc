@@ -125,7 +125,7 @@ struct EncryptedFileReader::Impl {
   Result<> read(std::string& to, std::size_t size) {
     while (size > 0) {
       if (consumed == fetched.size()) {
-        TRY(fetched, file.storage->get(file.name, offset, read_bytes));
+        TRY(fetched, file.storage->read_range(file.name, offset, read_bytes));
         consumed = 0;
         offset += fetched.size();
         read_bytes = std::min(2 * read_bytes, kMaxReadBytes);

@@ -27,20 +27,20 @@ class LocalStorage final : public Storage {
 
   std::string location(const std::string& name) const override { return (path_ / name).string(); }
 
-  Result<std::vector<FileInfo>> list() override {
+  Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::error_code error;
     for (std::filesystem::directory_iterator it(path_, error), end; !error && it != end; it.increment(error)) {
       std::error_code entry_error;
       const std::uint64_t bytes = it->file_size(entry_error);
       std::string name = it->path().filename().string();
-      if (!entry_error && !name.ends_with(kTempSuffix)) files.push_back({.name = std::move(name), .bytes = bytes});
+      if (!entry_error && !name.ends_with(kTempSuffix)) files.push_back({.name = std::move(name), .size_bytes = bytes});
     }
     if (error && error != std::errc::no_such_file_or_directory) return file_error<errors::BackupFileNotRead>(path_, error);
     return files;
   }
 
-  Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
+  Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
     TRYV(check_not_stopped(stop_));
     const Path file = path_ / name;
     const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
@@ -59,7 +59,7 @@ class LocalStorage final : public Storage {
     return out;
   }
 
-  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
+  Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
     TRYV(make_directories(path_, 0700));
     std::error_code error;
     const std::uint64_t bytes = std::filesystem::file_size(source_file, error);
@@ -70,7 +70,7 @@ class LocalStorage final : public Storage {
       TRYV(copy_file(source_file, temp_file, 0600, stop_));
       TRYV(move_file(temp_file, path_ / name));
     }
-    if (progress) progress(bytes, bytes);
+    if (on_progress) on_progress(bytes, bytes);
     return sync_directory(path_);
   }
 
@@ -85,7 +85,7 @@ class LocalStorage final : public Storage {
     return {};
   }
 
-  Result<> clean_up() override {
+  Result<> remove_stale_uploads() override {
     std::error_code error;
     const auto now = std::filesystem::file_time_type::clock::now();
     for (std::filesystem::directory_iterator it(path_, error), end; !error && it != end; it.increment(error)) {
@@ -103,11 +103,11 @@ class LocalStorage final : public Storage {
 
 }  // namespace
 
-std::shared_ptr<Storage> make_local_storage(const Path& path, const std::stop_token& stop) {
-  return std::make_shared<LocalStorage>(path, stop);
+std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::stop_token& stop) {
+  return std::make_shared<LocalStorage>(directory, stop);
 }
 
-FileRef make_local_file(const Path& path) {
+FileRef make_local_file_ref(const Path& path) {
   return {.storage = make_local_storage(path.has_parent_path() ? path.parent_path() : Path(".")), .name = path.filename().string()};
 }
 

@@ -14,8 +14,8 @@ inline constexpr std::string_view kTempSuffix = ".unfinished";  // suffix of a f
 
 // The folder is created when the first file is stored. A stored file is renamed if possible, and otherwise copied.
 // `stop`: see open_storage().
-std::shared_ptr<Storage> make_local_storage(const Path& path, const std::stop_token& stop = {});
+std::shared_ptr<Storage> make_local_storage(const Path& directory, const std::stop_token& stop = {});
 
-FileRef make_local_file(const Path& path);
+FileRef make_local_file_ref(const Path& path);
 
 }  // namespace cc::backup

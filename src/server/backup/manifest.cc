@@ -35,7 +35,7 @@ json::object to_manifest_json(const ArchiveSummary& history) {
 json::array to_manifest_json(const std::vector<state::Timeline::Ancestor>& timelines) {
   json::array out;
   for (const auto& entry : timelines)
-    out.push_back(json::object{{"timeline", entry.id}, {"ended", format_time(entry.ended_at)}});
+    out.push_back(json::object{{"timeline", entry.id}, {"ended", format_timestamp(entry.ended_at)}});
   return out;
 }
 
@@ -64,7 +64,7 @@ ArchiveSummary parse_archive_summary(const json::object& object) {
 }
 
 Result<Manifest> parse_manifest(const json::object& object) {
-  Manifest manifest{.format = object.at("format").to_number<std::int64_t>(),
+  Manifest manifest{.format_version = object.at("format").to_number<std::int64_t>(),
                     .product_version = get_string(object, "product"),
                     .state_bytes = get_uint(object, "state_bytes"),
                     .state_sha256 = get_string(object, "state_sha256")};
@@ -72,23 +72,23 @@ Result<Manifest> parse_manifest(const json::object& object) {
     TRY(manifest.node_id,
         NodeId::parse(node.is_string() ? std::string(node.as_string()) : json::serialize(node), "node_id"));
   }
-  TRY(manifest.time, parse_time(get_string(object, "time")));
-  state::StateSummary& summary = manifest.summary;
+  TRY(manifest.created_at, parse_timestamp(get_string(object, "time")));
+  state::StateSummary& summary = manifest.state_summary;
   summary.schema_version = object.at("schema").to_number<std::int64_t>();
   summary.position.cluster_id = get_string(object, "cluster_id");
   summary.position.revision = get_uint(object, "revision");
   summary.timeline.id = get_string(object, "timeline");
   for (const json::value& entry : object.at("earlier_timelines").as_array()) {
-    TRY(const Timestamp ended, parse_time(get_string(entry.as_object(), "ended")));
+    TRY(const Timestamp ended, parse_timestamp(get_string(entry.as_object(), "ended")));
     summary.timeline.ancestors.push_back({.id = get_string(entry.as_object(), "timeline"), .ended_at = ended});
   }
-  summary.configs = get_uint(object, "configs");
-  summary.releases = get_uint(object, "releases");
-  summary.environments = get_uint(object, "environments");
-  summary.applications = get_uint(object, "applications");
-  summary.drafts = get_uint(object, "drafts");
-  summary.users = get_uint(object, "users");
-  summary.audit_records = get_uint(object, "audit_records");
+  summary.config_count = get_uint(object, "configs");
+  summary.release_count = get_uint(object, "releases");
+  summary.environment_count = get_uint(object, "environments");
+  summary.application_count = get_uint(object, "applications");
+  summary.draft_count = get_uint(object, "drafts");
+  summary.user_count = get_uint(object, "users");
+  summary.audit_record_count = get_uint(object, "audit_records");
   if (const json::value* archive = object.if_contains("archive")) manifest.archive = parse_archive_summary(archive->as_object());
   return manifest;
 }
@@ -108,22 +108,22 @@ Result<> check_format_supported(const json::object& object) {
 }  // namespace
 
 std::string Manifest::encode() const {
-  json::object object{{"format", format},
+  json::object object{{"format", format_version},
                       {"product", product_version},
-                      {"time", format_time(time)},
+                      {"time", format_timestamp(created_at)},
                       {"node_id", to_json(node_id)},
-                      {"cluster_id", summary.position.cluster_id},
-                      {"timeline", summary.timeline.id},
-                      {"earlier_timelines", to_manifest_json(summary.timeline.ancestors)},
-                      {"revision", summary.position.revision},
-                      {"schema", summary.schema_version},
-                      {"configs", summary.configs},
-                      {"releases", summary.releases},
-                      {"environments", summary.environments},
-                      {"applications", summary.applications},
-                      {"drafts", summary.drafts},
-                      {"users", summary.users},
-                      {"audit_records", summary.audit_records},
+                      {"cluster_id", state_summary.position.cluster_id},
+                      {"timeline", state_summary.timeline.id},
+                      {"earlier_timelines", to_manifest_json(state_summary.timeline.ancestors)},
+                      {"revision", state_summary.position.revision},
+                      {"schema", state_summary.schema_version},
+                      {"configs", state_summary.config_count},
+                      {"releases", state_summary.release_count},
+                      {"environments", state_summary.environment_count},
+                      {"applications", state_summary.application_count},
+                      {"drafts", state_summary.draft_count},
+                      {"users", state_summary.user_count},
+                      {"audit_records", state_summary.audit_record_count},
                       {"state_bytes", state_bytes},
                       {"state_sha256", state_sha256}};
   if (archive) object["archive"] = to_manifest_json(*archive);
@@ -150,12 +150,12 @@ Result<Manifest> Manifest::decode(std::string_view text) {
   }
 }
 
-std::string Manifest::name() const {
+std::string Manifest::backup_name() const {
   std::string out;
-  for (const char c : format_time(time))
+  for (const char c : format_timestamp(created_at))
     if (c != '-' && c != ':') out += c;
   if (const auto dot = out.find('.'); dot != std::string::npos) out = out.substr(0, dot) + "Z";
-  return fmt::format("{}-r{}", out, summary.position.revision);
+  return fmt::format("{}-r{}", out, state_summary.position.revision);
 }
 
 }  // namespace cc::backup

@@ -31,11 +31,11 @@ struct ArchiveSummary {
 };
 
 struct Manifest {
-  std::int64_t format = kFormatVersion;
+  std::int64_t format_version = kFormatVersion;
   std::string product_version;  // version of the program that created it
-  Timestamp time{};          // time of creation
+  Timestamp created_at{};          // time of creation
   NodeId node_id;
-  state::StateSummary summary;  // without the position in the log
+  state::StateSummary state_summary;  // without the position in the log
   std::uint64_t state_bytes = 0;
   std::string state_sha256;  // hex, of state.db
   std::optional<ArchiveSummary> archive;
@@ -47,7 +47,7 @@ struct Manifest {
   static Result<Manifest> decode(std::string_view text);
 
   // "20261128T031500Z-r1042": sorts by time.
-  std::string name() const;
+  std::string backup_name() const;
 };
 
 }  // namespace cc::backup

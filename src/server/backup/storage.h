@@ -20,11 +20,11 @@
 namespace cc::backup {
 
 // Called with the number of bytes that are done, and the total number.
-using ProgressCallback = std::function<void(std::uint64_t done, std::uint64_t total)>;
+using ProgressCallback = std::function<void(std::uint64_t done_bytes, std::uint64_t total_bytes)>;
 
 struct FileInfo {
   std::string name;  // without a slash
-  std::uint64_t bytes = 0;
+  std::uint64_t size_bytes = 0;
 };
 
 class Storage {
@@ -34,16 +34,16 @@ class Storage {
   // For messages: "/backups/one.ccbackup", "s3://bucket/prefix/one.ccbackup".
   virtual std::string location(const std::string& name) const = 0;
 
-  virtual Result<std::vector<FileInfo>> list() = 0;
-  // Reads up to `size` bytes from `offset`: fewer at the end of the file, none after it. not_found if there is no
+  virtual Result<std::vector<FileInfo>> list_files() = 0;
+  // Reads up to `max_bytes` bytes from `offset`: fewer at the end of the file, none after it. not_found if there is no
   // such file.
-  virtual Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) = 0;
+  virtual Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t max_bytes) = 0;
   // Replaces a file of that name. Takes over `source_file`, which may be moved.
-  virtual Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) = 0;
+  virtual Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) = 0;
   virtual Result<> put_text(const std::string& name, const std::string& text) = 0;
   virtual Result<> remove(const std::string& name) = 0;  // no error if it does not exist
   // Deletes the remains of uploads that were interrupted long ago.
-  virtual Result<> clean_up() = 0;
+  virtual Result<> remove_stale_uploads() = 0;
 };
 
 struct FileRef {
@@ -58,7 +58,7 @@ struct StorageOptions {
   std::string path;                           // a folder; or a bucket, with /prefix or without
   std::string endpoint;                       // http://… or https://…; empty for the provider's default
   std::string region;                         // for S3
-  std::string addressing = "automatic";       // for S3: path, virtual, or automatic (path if there is an endpoint)
+  std::string addressing_style = "automatic";       // for S3: path, virtual, or automatic (path if there is an endpoint)
   std::string credentials;                    // docs/operators/backup.md; empty: the identity of the pod
   std::string ca_file;                        // PEM; empty for the system's CA certificates
   std::chrono::milliseconds timeout{30'000};  // for a response without progress

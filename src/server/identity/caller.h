@@ -23,18 +23,18 @@ using PublicApplications = std::map<std::string, std::vector<std::string>, std::
 
 struct Caller {
   enum class Kind { anonymous, user, access_key, system } kind = Kind::anonymous;
-  std::string name;  // user name; format_key_actor(); "anonymous"; "system"
+  std::string name;  // user name; format_access_key_actor(); "anonymous"; "system"
   // Of a user: its own and those of its teams. Of an access key: its role in each scope, then viewer of the shared
   // application.
   std::vector<Grant> grants;
   std::string token_id;     // id of the JWT, for revoking it
   Timestamp expires_at{};           // expiry of the credential; the caller must not be used after it
-  Timestamp renewable_until{};   // of a token: Claims::renewable_until
-  std::string token_public_key{};  // of a token: Claims::public_key
+  Timestamp renewable_until{};   // of a token: TokenClaims::renewable_until
+  std::string token_public_key{};  // of a token: TokenClaims::public_key
   std::shared_ptr<const ApplicationTeams> application_teams;
   bool allow_anonymous_read = false;     // setting security.anonymous_read; not for secret configs
   bool can_read_secrets = false;  // AccessKey::secrets, unless it is delegated: then it has grants of secrets
-  std::string workload{};              // the pod or job whose token stands for the access key: Workload::description
+  std::string workload_description{};              // the pod or job whose token stands for the access key: Workload::description
   std::string shared_application{};    // setting security.shared_application
   std::string workload_source{};                // Workload::workload_source
   std::optional<Owner> key_owner{};    // of an access key: Owner::of_key()
@@ -43,7 +43,7 @@ struct Caller {
   std::vector<std::shared_ptr<const Caller>> key_callers{};
   std::shared_ptr<const Caller> narrowed_from{};              // what narrow_to_authorized_keys() has made this one from
   std::vector<std::string> access_key_names{};           // of a workload: all that accept it, also those that add no right
-  std::shared_ptr<const ConfigTeams> config_teams{};  // of a user: those of the shared application; may be null
+  std::shared_ptr<const TeamByConfigName> config_teams{};  // of a user: those of the shared application; may be null
   std::shared_ptr<const PublicApplications> public_applications{};  // null: none
 
   // Whether this caller is the author or actor with that name. A workload acts under each of its access keys.

@@ -27,7 +27,7 @@ Caller user_with(std::vector<Grant> grants) {
 TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
   Caller ann = user_with({grant(Role::admin, "dev", "", "sales")});
   ann.shared_application = "common";
-  ann.config_teams = std::make_shared<const ConfigTeams>(ConfigTeams{{"a.yaml", "sales"}, {"b.yaml", "finance"}});
+  ann.config_teams = std::make_shared<const TeamByConfigName>(TeamByConfigName{{"a.yaml", "sales"}, {"b.yaml", "finance"}});
   const ConfigAddress owned{"dev", "common", "east", "a.yaml"};
   EXPECT_TRUE(ann.has_permission(Permission::publish, owned));
   EXPECT_TRUE(ann.has_permission_anywhere(Permission::read_draft, "dev", "common"));
@@ -36,7 +36,7 @@ TEST(Caller, ChangesTheSharedConfigsThatItsTeamOwns) {
   EXPECT_FALSE(ann.has_permission_anywhere(Permission::manage_keys, "dev", "common"));
   for (const char* other :
        {"dev/common/east/b.yaml", "prod/common/east/a.yaml", "dev/ledger/east/a.yaml", "dev/common/"})
-    EXPECT_FALSE(ann.has_permission(Permission::publish, ConfigAddress::from_parts(split_address(other)))) << other;
+    EXPECT_FALSE(ann.has_permission(Permission::publish, ConfigAddress::from_parts(split_config_address(other)))) << other;
 }
 
 TEST(Caller, HasAPermissionWithinTheScopeOfItsGrant) {

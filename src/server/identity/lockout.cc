@@ -52,8 +52,8 @@ void Lockout::LruEntries::erase(const std::string& counter_key) {
   entries_.erase(entry);
 }
 
-void Lockout::LruEntries::trim(std::size_t limit) {
-  while (entries_.size() > limit) {
+void Lockout::LruEntries::trim(std::size_t max_entries) {
+  while (entries_.size() > max_entries) {
     index_.erase(entries_.back().counter_key);
     entries_.pop_back();
   }
@@ -63,11 +63,11 @@ void Lockout::set_listener(Listener listener) {
   listener_ = std::move(listener);
 }
 
-Result<> Lockout::check(std::string_view user, std::string_view client_ip) {
+Result<> Lockout::check_not_locked(std::string_view user, std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
   const std::string login_key = account_network_key(user, client_ip);
   TRYV(check_counter(login_key));
-  if (logins_.find(login_key) != nullptr) return {};
+  if (known_logins_.find(login_key) != nullptr) return {};
   return check_counter(network_key(client_ip));
 }
 
@@ -86,10 +86,10 @@ void Lockout::record_failure(std::string_view user, std::string_view client_ip) 
   const std::string account = account_key(user), login_key = account_network_key(user, client_ip);
   const Entry* account_entry = counters_.find(account);
   const bool under_attack =
-      account_entry != nullptr && !is_expired(*account_entry) && account_entry->failures >= options_.max_total_failures;
-  increment(account, Kind::account, 0);
-  increment(login_key, Kind::account_in_network, under_attack && logins_.find(login_key) == nullptr ? 1 : options_.max_failures);
-  increment(network_key(client_ip), Kind::network, options_.max_total_failures);
+      account_entry != nullptr && !is_expired(*account_entry) && account_entry->failure_count >= options_.max_total_failures;
+  increment_counter(account, CounterKind::account, 0);
+  increment_counter(login_key, CounterKind::account_in_network, under_attack && known_logins_.find(login_key) == nullptr ? 1 : options_.max_failures);
+  increment_counter(network_key(client_ip), CounterKind::network, options_.max_total_failures);
   counters_.trim(options_.max_entries);
 }
 
@@ -108,28 +108,28 @@ void Lockout::add_known_login(std::string_view user, std::string_view client_ip)
 }
 
 void Lockout::record_login(const std::string& login_key, std::string_view client_ip) {
-  logins_.find_or_insert(login_key);
-  logins_.trim(options_.max_entries);
-  networks_.find_or_insert(network_key(client_ip));
-  networks_.trim(options_.max_entries);
+  known_logins_.find_or_insert(login_key);
+  known_logins_.trim(options_.max_entries);
+  known_networks_.find_or_insert(network_key(client_ip));
+  known_networks_.trim(options_.max_entries);
 }
 
 bool Lockout::is_known_login(std::string_view user, std::string_view client_ip) {
   const std::string login_key = account_network_key(user, client_ip);
   const std::lock_guard lock(mutex_);
-  return logins_.find(login_key) != nullptr;
+  return known_logins_.find(login_key) != nullptr;
 }
 
-unsigned Lockout::network_failures(std::string_view client_ip) {
+unsigned Lockout::network_failure_count(std::string_view client_ip) {
   const std::string network = network_key(client_ip);
   const std::lock_guard lock(mutex_);
   const Entry* entry = counters_.find(network);
-  return entry == nullptr || is_expired(*entry) ? 0 : entry->failures;
+  return entry == nullptr || is_expired(*entry) ? 0 : entry->failure_count;
 }
 
 bool Lockout::is_known_network(std::string_view client_ip) {
   const std::lock_guard lock(mutex_);
-  return networks_.find(network_key(client_ip)) != nullptr;
+  return known_networks_.find(network_key(client_ip)) != nullptr;
 }
 
 void Lockout::unlock(std::string_view user) {
@@ -150,48 +150,48 @@ Lockout::Status Lockout::get_status(std::string_view user) {
   const Entry* entry = counters_.find(account_key(user));
   if (entry == nullptr) return {};
   const auto remaining = std::chrono::ceil<milliseconds>(entry->locked_until - clock_.now());
-  return {.failures = is_expired(*entry) ? 0 : entry->failures, .lock_remaining = std::max(remaining, milliseconds(0))};
+  return {.failure_count = is_expired(*entry) ? 0 : entry->failure_count, .lock_remaining = std::max(remaining, milliseconds(0))};
 }
 
-void Lockout::increment(const std::string& counter_key, Kind kind, unsigned allowed_failures) {
+void Lockout::increment_counter(const std::string& counter_key, CounterKind kind, unsigned allowed_failures) {
   Entry& entry = counters_.find_or_insert(counter_key);
-  const bool is_new_window = entry.failures == 0 || entry.kind != kind || is_expired(entry);
-  if (is_new_window) entry.failures = 0;
+  const bool is_new_window = entry.failure_count == 0 || entry.kind != kind || is_expired(entry);
+  if (is_new_window) entry.failure_count = 0;
   entry.kind = kind;
   entry.allowed_failures = allowed_failures;
-  if (is_new_window || kind != Kind::network) entry.window_start = clock_.now();
-  ++entry.failures;
+  if (is_new_window || kind != CounterKind::network) entry.window_start = clock_.now();
+  ++entry.failure_count;
   apply_backoff(entry);
-  if (listener_.on_failure) listener_.on_failure(counter_key, counter_ttl(kind), kind == Kind::network);
+  if (listener_.on_failure) listener_.on_failure(counter_key, counter_ttl(kind), kind == CounterKind::network);
 }
 
 void Lockout::apply_backoff(Entry& entry) {
   milliseconds wait{0};
-  if (entry.kind == Kind::account || entry.failures < entry.allowed_failures) return;
-  if (entry.kind == Kind::network) {
+  if (entry.kind == CounterKind::account || entry.failure_count < entry.allowed_failures) return;
+  if (entry.kind == CounterKind::network) {
     wait = options_.max_lock_duration / options_.max_total_failures;
   } else {
-    wait = options_.max_lock_duration / (1u << (kDoublings - std::min(kDoublings, entry.failures - entry.allowed_failures)));
+    wait = options_.max_lock_duration / (1u << (kDoublings - std::min(kDoublings, entry.failure_count - entry.allowed_failures)));
   }
   const SteadyTime until = clock_.now() + wait;
   if (until <= entry.locked_until) return;
   entry.locked_until = until;
   if (listener_.on_lock) listener_.on_lock(entry.counter_key, wait);
-  if (entry.kind == Kind::network) return;
+  if (entry.kind == CounterKind::network) return;
   // Also sets the status of the account, which has the same hash prefix.
   const std::string_view prefix = std::string_view(entry.counter_key).substr(0, kAccountPrefixLength);
   const auto account = std::ranges::find_if(
-      counters_.entries(), [&](const Entry& candidate) { return candidate.kind == Kind::account && candidate.counter_key.starts_with(prefix); });
+      counters_.entries(), [&](const Entry& candidate) { return candidate.kind == CounterKind::account && candidate.counter_key.starts_with(prefix); });
   if (account == counters_.entries().end()) return;
   account->locked_until = std::max(account->locked_until, until);
   if (listener_.on_lock) listener_.on_lock(account->counter_key, wait);
 }
 
-void Lockout::set_failures(const std::string& counter_key, std::uint64_t failures) {
+void Lockout::set_failure_count(const std::string& counter_key, std::uint64_t failure_count) {
   const std::lock_guard lock(mutex_);
   Entry* entry = counters_.find(counter_key);
-  if (entry == nullptr || failures <= entry->failures) return;
-  entry->failures = static_cast<unsigned>(std::min<std::uint64_t>(failures, 1'000'000));
+  if (entry == nullptr || failure_count <= entry->failure_count) return;
+  entry->failure_count = static_cast<unsigned>(std::min<std::uint64_t>(failure_count, 1'000'000));
   apply_backoff(*entry);
 }
 

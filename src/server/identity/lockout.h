@@ -49,7 +49,7 @@ class Lockout {
   void set_listener(Listener listener);  // call it once, before any other function
 
   // exhausted, with details {"retry_after_seconds": N}, while the user must wait in this network.
-  Result<> check(std::string_view user, std::string_view client_ip);
+  Result<> check_not_locked(std::string_view user, std::string_view client_ip);
 
   void record_failure(std::string_view user, std::string_view client_ip);
   void record_success(std::string_view user, std::string_view client_ip);
@@ -57,29 +57,29 @@ class Lockout {
   void add_known_login(std::string_view user, std::string_view client_ip);
   bool is_known_login(std::string_view user, std::string_view client_ip);
   // Recent failures of all accounts.
-  unsigned network_failures(std::string_view client_ip);
+  unsigned network_failure_count(std::string_view client_ip);
   // Whether any user has logged in from this network before, on any node.
   bool is_known_network(std::string_view client_ip);
   // Resets all failures of the user.
   void unlock(std::string_view user);
 
   struct Status {
-    unsigned failures = 0;   // recent failures in all networks, as far as this node knows
+    unsigned failure_count = 0;   // recent failures in all networks, as far as this node knows
     milliseconds lock_remaining{0};  // remaining wait in at least one network
   };
   Status get_status(std::string_view user);
 
   // Sets a counter that was reported to the observer to the sum of all nodes.
-  void set_failures(const std::string& counter_key, std::uint64_t failures);
+  void set_failure_count(const std::string& counter_key, std::uint64_t failure_count);
   // Applies a lock of another node for the remaining time.
   void apply_remote_lock(const std::string& counter_key, milliseconds remaining);
 
  private:
-  enum class Kind : unsigned char { account_in_network, account, network };
+  enum class CounterKind : unsigned char { account_in_network, account, network };
   struct Entry {
     std::string counter_key;
-    Kind kind = Kind::account_in_network;
-    unsigned failures = 0, allowed_failures = 0;  // `allowed_failures`: failures without a wait
+    CounterKind kind = CounterKind::account_in_network;
+    unsigned failure_count = 0, allowed_failures = 0;  // `allowed_failures`: failures without a wait
     SteadyTime window_start{};                     // time of the last failure; for a network, of the first
     SteadyTime locked_until{};
   };
@@ -89,7 +89,7 @@ class Lockout {
     Entry* find(const std::string& counter_key);
     Entry& find_or_insert(const std::string& counter_key);  // adds it if necessary, and makes it the newest
     void erase(const std::string& counter_key);
-    void trim(std::size_t limit);
+    void trim(std::size_t max_entries);
     std::list<Entry>& entries() { return entries_; }
 
    private:
@@ -99,16 +99,16 @@ class Lockout {
 
   Result<> check_counter(const std::string& counter_key);
   void record_login(const std::string& login_key, std::string_view client_ip);
-  void increment(const std::string& counter_key, Kind kind, unsigned allowed_failures);
+  void increment_counter(const std::string& counter_key, CounterKind kind, unsigned allowed_failures);
   void apply_backoff(Entry& entry);
-  milliseconds counter_ttl(Kind kind) const { return kind == Kind::network ? options_.max_lock_duration : 2 * options_.max_lock_duration; }
+  milliseconds counter_ttl(CounterKind kind) const { return kind == CounterKind::network ? options_.max_lock_duration : 2 * options_.max_lock_duration; }
   bool is_expired(const Entry& entry) const { return clock_.now() - entry.window_start >= counter_ttl(entry.kind); }
 
   const Clock& clock_;
   Options options_;
   Listener listener_;
   std::mutex mutex_;
-  LruEntries counters_, logins_, networks_;  // guarded by mutex_; for logins and networks only the names matter
+  LruEntries counters_, known_logins_, known_networks_;  // guarded by mutex_; for logins and networks only the names matter
 };
 
 }  // namespace cc::identity

@@ -22,11 +22,11 @@ class LockoutTest : public testing::Test {
     for (int i = 0; i < times; ++i)
       lockout.record_failure(user, address);
   }
-  bool locked(const std::string& user, const std::string& address) { return !lockout.check(user, address); }
+  bool locked(const std::string& user, const std::string& address) { return !lockout.check_not_locked(user, address); }
   // Seconds until the user may try again there.
   std::string wait(const std::string& user, const std::string& address) {
-    const auto checked = lockout.check(user, address);
-    return checked ? "" : checked.error().details;
+    const auto checked = lockout.check_not_locked(user, address);
+    return checked ? "" : checked.error().details_json;
   }
   static std::string seconds(int count) { return R"({"retry_after_seconds":)" + std::to_string(count) + "}"; }
   static std::string other(int number) {
@@ -62,7 +62,7 @@ TEST_F(LockoutTest, DoublesTheDelayUpToALimit) {
 TEST_F(LockoutTest, ReportsTheRemainingTime) {
   fail_times(3, "ann", "192.0.2.1");
   clock.advance(1500ms);
-  const auto refused = lockout.check("ann", "192.0.2.1");
+  const auto refused = lockout.check_not_locked("ann", "192.0.2.1");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
   EXPECT_EQ(refused.error().message, english_message(errors::TooManyFailedLogins{.seconds = 59}));
@@ -142,15 +142,15 @@ TEST_F(LockoutTest, KnowsEarlierLoginsOfAUser) {
 }
 
 TEST_F(LockoutTest, CanBeInspectedAndRemovedByAnAdministrator) {
-  EXPECT_EQ(lockout.get_status("ann").failures, 0u);
+  EXPECT_EQ(lockout.get_status("ann").failure_count, 0u);
   fail_times(3, "ann", "192.0.2.1");
   fail_times(4, "ann", "192.0.2.2");
-  EXPECT_EQ(lockout.get_status("ann").failures, 7u);
+  EXPECT_EQ(lockout.get_status("ann").failure_count, 7u);
   EXPECT_EQ(lockout.get_status("ann").lock_remaining, 2min);
   EXPECT_EQ(lockout.get_status("bob").lock_remaining, 0min);
   fail_times(3, "bob", "192.0.2.1");
   lockout.unlock("ann");
-  EXPECT_EQ(lockout.get_status("ann").failures, 0u);
+  EXPECT_EQ(lockout.get_status("ann").failure_count, 0u);
   EXPECT_EQ(lockout.get_status("ann").lock_remaining, 0min);
   EXPECT_FALSE(locked("ann", "192.0.2.1"));
   EXPECT_FALSE(locked("ann", "192.0.2.2"));
@@ -188,27 +188,27 @@ class SharedLockoutTest : public LockoutTest {
 TEST_F(SharedLockoutTest, DelaysAUserOnAllNodes) {
   fail_times(4, "ann", "192.0.2.1");
   sync_to_other();
-  EXPECT_FALSE(second.check("ann", "192.0.2.1"));
-  EXPECT_TRUE(second.check("ann", "192.0.2.2"));
-  EXPECT_TRUE(second.check("bob", "192.0.2.1"));
+  EXPECT_FALSE(second.check_not_locked("ann", "192.0.2.1"));
+  EXPECT_TRUE(second.check_not_locked("ann", "192.0.2.2"));
+  EXPECT_TRUE(second.check_not_locked("bob", "192.0.2.1"));
   EXPECT_EQ(second.get_status("ann").lock_remaining, 2min);
   clock.advance(2min);
-  EXPECT_TRUE(second.check("ann", "192.0.2.1"));
+  EXPECT_TRUE(second.check_not_locked("ann", "192.0.2.1"));
 }
 
 TEST_F(SharedLockoutTest, AddsFailuresOnOtherNodes) {
   lockout.record_failure("ann", "192.0.2.1");
   for (const std::string& who : std::vector(failed))
-    lockout.set_failures(who, 5);
+    lockout.set_failure_count(who, 5);
   EXPECT_EQ(wait("ann", "192.0.2.1"), seconds(4 * 60));
-  EXPECT_EQ(lockout.get_status("ann").failures, 5u);
+  EXPECT_EQ(lockout.get_status("ann").failure_count, 5u);
 }
 
 TEST_F(SharedLockoutTest, KeepsItsOwnFailuresIfOtherNodesKnowFewer) {
   fail_times(2, "ann", "192.0.2.1");
   for (const std::string& who : std::vector(failed))
-    lockout.set_failures(who, 1);
-  EXPECT_EQ(lockout.get_status("ann").failures, 2u);
+    lockout.set_failure_count(who, 1);
+  EXPECT_EQ(lockout.get_status("ann").failure_count, 2u);
   lockout.record_failure("ann", "192.0.2.1");
   EXPECT_TRUE(locked("ann", "192.0.2.1"));
 }
@@ -218,7 +218,7 @@ TEST_F(SharedLockoutTest, UnlocksAUserOnAllNodes) {
   sync_to_other();
   lockout.unlock("ann");
   second.unlock("ann");
-  EXPECT_TRUE(second.check("ann", "192.0.2.1"));
+  EXPECT_TRUE(second.check_not_locked("ann", "192.0.2.1"));
   EXPECT_EQ(second.get_status("ann").lock_remaining, 0min);
   EXPECT_EQ(reset_keys.size(), 2u) << "of the account, and of the account there";
 }

@@ -19,7 +19,7 @@ std::string append_code_signature(std::string_view content, std::string_view cha
 
 }  // namespace
 
-std::string code_challenge(std::string_view verifier) {
+std::string compute_code_challenge(std::string_view verifier) {
   return to_base64url(sha256(verifier));
 }
 
@@ -35,10 +35,10 @@ std::string sign_login_code(const LoginCode& code, std::string_view challenge, s
   return append_code_signature(to_base64url(content), challenge, secret);
 }
 
-std::optional<LoginCode> parse_login_code(std::string_view text) {
-  const std::size_t dot = text.find('.');
+std::optional<LoginCode> parse_login_code(std::string_view signed_code) {
+  const std::size_t dot = signed_code.find('.');
   if (dot == std::string_view::npos) return std::nullopt;
-  const std::string content = from_base64url(text.substr(0, dot)).value_or("");
+  const std::string content = from_base64url(signed_code.substr(0, dot)).value_or("");
   const std::vector<std::string_view> parts = split(content, '\n');
   if (parts.size() != 4) return std::nullopt;
   const auto epoch = parse_uint(parts[0], "epoch"), issued_at = parse_uint(parts[1], "time");
@@ -49,11 +49,11 @@ std::optional<LoginCode> parse_login_code(std::string_view text) {
                    .issued_at = Timestamp(std::chrono::milliseconds(static_cast<std::int64_t>(*issued_at)))};
 }
 
-std::optional<LoginCode> verify_login_code(std::string_view text, std::string_view verifier, std::string_view secret,
+std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier, std::string_view secret,
                                            Timestamp now) {
-  const std::string expected = append_code_signature(text.substr(0, text.find('.')), code_challenge(verifier), secret);
-  if (secret.empty() || !constant_time_equals(text, expected)) return std::nullopt;
-  auto code = parse_login_code(text);
+  const std::string expected = append_code_signature(signed_code.substr(0, signed_code.find('.')), compute_code_challenge(verifier), secret);
+  if (secret.empty() || !constant_time_equals(signed_code, expected)) return std::nullopt;
+  auto code = parse_login_code(signed_code);
   if (code && code->issued_at + kLoginCodeLifetime <= now) return std::nullopt;
   return code;
 }

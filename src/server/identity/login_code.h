@@ -24,14 +24,14 @@ struct LoginCode {
 };
 
 // The challenge of a verifier, by the method S256.
-std::string code_challenge(std::string_view verifier);
+std::string compute_code_challenge(std::string_view verifier);
 bool is_code_challenge(std::string_view text);
 
 std::string sign_login_code(const LoginCode& code, std::string_view challenge, std::string_view secret);
 // nullopt unless it was signed with this secret for the challenge of this verifier, and is valid now.
-std::optional<LoginCode> verify_login_code(std::string_view text, std::string_view verifier, std::string_view secret,
+std::optional<LoginCode> verify_login_code(std::string_view signed_code, std::string_view verifier, std::string_view secret,
                                            Timestamp now);
 // What the code claims, for a client. nullopt if the text is no code.
-std::optional<LoginCode> parse_login_code(std::string_view text);
+std::optional<LoginCode> parse_login_code(std::string_view signed_code);
 
 }  // namespace cc::identity

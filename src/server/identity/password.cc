@@ -93,7 +93,7 @@ bool verify_password(std::string_view hash, std::string_view password) noexcept 
   if (!init_sodium() || hash.size() >= text.size()) return false;
   // Takes the same time for an unknown user and for a user without a password.
   const bool has_password = hash.starts_with('$');
-  const std::string_view effective_hash = has_password ? hash : kDummyHash;
+  const std::string_view effective_hash = has_password ? hash : kDummyPasswordHash;
   effective_hash.copy(text.data(), effective_hash.size());
   if (is_bcrypt(hash)) return verify_bcrypt(text.data(), password);
   const bool matches = crypto_pwhash_str_verify(text.data(), password.data(), password.size()) == 0;

@@ -18,10 +18,10 @@ Result<std::string> hash_password(std::string_view password);  // PHC string
 // For a hash of another product: invalid_argument unless it is bcrypt, with a cost that a login can afford.
 Result<> validate_imported_hash(std::string_view hash);
 // Stored for a user who has no password yet. It matches none.
-inline constexpr std::string_view kLockedHash = "!";
+inline constexpr std::string_view kLockedPasswordHash = "!";
 
 // Verified in place of the hash of an unknown user, so that the check takes the same time: a hash of zeros.
-inline constexpr std::string_view kDummyHash =
+inline constexpr std::string_view kDummyPasswordHash =
     "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 // The hash "" matches no password, and the check takes the normal time.
 bool verify_password(std::string_view hash, std::string_view password) noexcept;

@@ -13,38 +13,38 @@ PasswordChecker::PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFun
 
 // The memory is asked only here, where a miss is always followed by the hash and the count. If it answered before a
 // request waits for its turn, an attacker could try any number of passwords, and disconnect when no answer comes.
-Result<PasswordChecker::Outcome> PasswordChecker::check(std::string_view user, std::string_view client,
+Result<PasswordChecker::Outcome> PasswordChecker::check(std::string_view user, std::string_view client_id,
                                                         std::string_view hash, std::string_view password) {
   // With the name: otherwise all users without a hash would wait for each other, which shows that they have none.
   const std::string digest =
       hmac_sha256(hmac_key_, fmt::format("{} {} {}{}{}", user.size(), hash.size(), user, hash, password));
   std::unique_lock lock(mutex_);
-  hash_done_.wait(lock, [&] { return !in_flight_.contains(digest); });
-  TRYV(lockout_.check(user, client));
+  hash_done_.wait(lock, [&] { return !in_flight_digests_.contains(digest); });
+  TRYV(lockout_.check_not_locked(user, client_id));
   evict_expired();
-  if (verified_.contains(digest)) {
-    lockout_.record_success(user, client);
+  if (verified_digests_.contains(digest)) {
+    lockout_.record_success(user, client_id);
     return Outcome::correct_cached;
   }
-  in_flight_.insert(digest);
+  in_flight_digests_.insert(digest);
   lock.unlock();
   const bool correct = verify_(hash, password);
   lock.lock();
-  in_flight_.erase(digest);
+  in_flight_digests_.erase(digest);
   hash_done_.notify_all();
   if (!correct) {
-    lockout_.record_failure(user, client);
+    lockout_.record_failure(user, client_id);
     return Outcome::incorrect;
   }
-  expiry_queue_.push_back({.digest = verified_.insert(digest).first, .expires_at = clock_.now() + kCacheTtl});
-  lockout_.record_success(user, client);
+  expiry_queue_.push_back({.digest = verified_digests_.insert(digest).first, .expires_at = clock_.now() + kCacheTtl});
+  lockout_.record_success(user, client_id);
   return Outcome::correct;
 }
 
 void PasswordChecker::evict_expired() {
   const SteadyTime now = clock_.now();
   while (!expiry_queue_.empty() && (expiry_queue_.front().expires_at <= now || expiry_queue_.size() > kMaxCacheEntries)) {
-    verified_.erase(expiry_queue_.front().digest);
+    verified_digests_.erase(expiry_queue_.front().digest);
     expiry_queue_.pop_front();
   }
 }

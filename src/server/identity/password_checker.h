@@ -35,8 +35,8 @@ class PasswordChecker {
   PasswordChecker(Lockout& lockout, const Clock& clock, VerifyFunction verify = verify_password);
 
   // Blocks for the time of a hash: use a worker thread. The errors of Lockout::check(), also for a remembered password.
-  // `client`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
-  Result<Outcome> check(std::string_view user, std::string_view client, std::string_view hash, std::string_view password);
+  // `client_id`: the address or device for which wrong passwords are counted. `hash`: "" if the user cannot log in.
+  Result<Outcome> check(std::string_view user, std::string_view client_id, std::string_view hash, std::string_view password);
 
  private:
   struct CacheEntry {
@@ -51,8 +51,8 @@ class PasswordChecker {
   const std::string hmac_key_;
   std::mutex mutex_;
   std::condition_variable hash_done_;
-  std::set<std::string> verified_, in_flight_;  // digests; guarded by mutex_
-  std::deque<CacheEntry> expiry_queue_;                 // of verified_, the oldest first; guarded by mutex_
+  std::set<std::string> verified_digests_, in_flight_digests_;  // digests; guarded by mutex_
+  std::deque<CacheEntry> expiry_queue_;                 // of verified_digests_, the oldest first; guarded by mutex_
 };
 
 }  // namespace cc::identity

@@ -32,7 +32,7 @@ TEST(Password, RejectsInvalidHashes) {
 
 TEST(Password, TakesAsLongToCheckWithTheDummyHashWhichNeverMatches) {
   const std::string local_hash = hash_password("correct horse").value();
-  const std::string dummy(kDummyHash);
+  const std::string dummy(kDummyPasswordHash);
   EXPECT_EQ(dummy.size(), local_hash.size());
   EXPECT_EQ(dummy.substr(0, dummy.rfind('$', dummy.rfind('$') - 1)),
             local_hash.substr(0, local_hash.rfind('$', local_hash.rfind('$') - 1)))

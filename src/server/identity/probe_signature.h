@@ -11,13 +11,13 @@ namespace cc::identity {
 inline constexpr std::string_view kProbeSignatureHeader = "X-Config-Probe-Signature";
 
 // It is never the signed text of a token, which has no blank.
-inline std::string probe_signing_input(std::string_view id) {
-  return "probe " + std::string(id);
+inline std::string probe_signing_input(std::string_view probe_id) {
+  return "probe " + std::string(probe_id);
 }
 
-// Allows writing and reading the probe `id`, and nothing else.
-inline std::string sign_probe(std::string_view jwt_secret, std::string_view id) {
-  return sign_with_secret(jwt_secret, probe_signing_input(id));
+// Allows writing and reading the probe `probe_id`, and nothing else.
+inline std::string sign_probe(std::string_view jwt_secret, std::string_view probe_id) {
+  return sign_with_secret(jwt_secret, probe_signing_input(probe_id));
 }
 
 }  // namespace cc::identity

@@ -22,11 +22,11 @@ const boost::json::value* find_claim(const boost::json::object& claims, std::str
   return nullptr;
 }
 
-Result<> check_groups_claim(const boost::json::object& claims, std::string_view name) {
+Result<> check_groups_claim(const boost::json::object& claims, std::string_view claim_name) {
   // OpenID Connect Core 1.0, section 5.6.2.
   const boost::json::value* const distributed_claims = claims.if_contains("_claim_names");
-  if (claims.contains(name) || distributed_claims == nullptr || !distributed_claims->is_object() ||
-      !distributed_claims->get_object().contains(name))
+  if (claims.contains(claim_name) || distributed_claims == nullptr || !distributed_claims->is_object() ||
+      !distributed_claims->get_object().contains(claim_name))
     return {};
   return fail(errors::SsoTooManyGroups{});
 }
@@ -43,7 +43,7 @@ std::vector<std::string> get_claim_strings(const boost::json::object& claims, st
   return out;
 }
 
-std::vector<std::string> parse_accepted_values(std::string_view setting) {
+std::vector<std::string> parse_accepted_claim_values(std::string_view setting) {
   std::vector<std::string> values;
   for (const std::string_view item : split(setting, ',')) {
     if (!trim(item).empty()) values.emplace_back(trim(item));
@@ -51,12 +51,12 @@ std::vector<std::string> parse_accepted_values(std::string_view setting) {
   return values;
 }
 
-Result<> check_second_factor(const boost::json::object& claims, std::string_view name,
-                             const std::vector<std::string>& accepted) {
-  const std::vector<std::string> values = get_claim_strings(claims, name);
-  if (accepted.empty() || std::ranges::find_first_of(values, accepted) != values.end()) return {};
+Result<> check_second_factor(const boost::json::object& claims, std::string_view claim_name,
+                             const std::vector<std::string>& accepted_values) {
+  const std::vector<std::string> values = get_claim_strings(claims, claim_name);
+  if (accepted_values.empty() || std::ranges::find_first_of(values, accepted_values) != values.end()) return {};
   return fail(errors::SecondFactorMissing{
-      .claim = name, .given = fmt::to_string(fmt::join(values, ", ")), .accepted = accepted});
+      .claim = claim_name, .given = fmt::to_string(fmt::join(values, ", ")), .accepted = accepted_values});
 }
 
 }  // namespace cc::identity

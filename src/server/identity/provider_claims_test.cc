@@ -33,7 +33,7 @@ TEST(ProviderClaims, MustContainTheGroupsOfTheUser) {
 
 TEST(ProviderClaims, MustHaveOneOfTheValuesOfASecondFactor) {
   const auto check = [](const char* claims, const char* setting) {
-    return check_second_factor(boost::json::parse(claims).as_object(), "amr", parse_accepted_values(setting));
+    return check_second_factor(boost::json::parse(claims).as_object(), "amr", parse_accepted_claim_values(setting));
   };
   EXPECT_TRUE(check("{}", ""));
   EXPECT_TRUE(check(R"({"amr":["pwd","otp"]})", "mfa, otp"));

@@ -10,7 +10,7 @@
 
 namespace cc::identity {
 
-std::string sign_target(std::string_view key, std::string_view timestamp, std::string_view target) {
+std::string sign_request_target(std::string_view key, std::string_view timestamp, std::string_view target) {
   const std::string text = std::string(timestamp) + "\n" + std::string(target);
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned size = 0;
@@ -28,7 +28,7 @@ const AccessKey* find_signing_key(const SignedRequest& request, std::span<const 
   for (const AccessKey* key : keys) {
     if (key->token.empty()) continue;
     for (const std::string& target : request.targets) {
-      if (constant_time_equals(sign_target(key->token, request.timestamp, target), request.signature)) return key;
+      if (constant_time_equals(sign_request_target(key->token, request.timestamp, target), request.signature)) return key;
     }
   }
   return nullptr;

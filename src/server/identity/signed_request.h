@@ -21,7 +21,7 @@ struct SignedRequest {
 // Maximum difference between the request's timestamp and now.
 constexpr std::chrono::seconds kMaxSignatureSkew{60};
 
-std::string sign_target(std::string_view key, std::string_view timestamp, std::string_view target);
+std::string sign_request_target(std::string_view key, std::string_view timestamp, std::string_view target);
 
 // The key among `keys` that has signed one of the targets; null if there is none or the timestamp is too old.
 const AccessKey* find_signing_key(const SignedRequest& request, std::span<const AccessKey* const> keys, Timestamp now);

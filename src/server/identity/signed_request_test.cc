@@ -26,33 +26,33 @@ class SignedRequestTest : public testing::Test {
 };
 
 TEST_F(SignedRequestTest, SignsLikeApollo) {
-  EXPECT_EQ(sign_target("0123456789abcdef0123456789abcdef", kTimestamp,
+  EXPECT_EQ(sign_request_target("0123456789abcdef0123456789abcdef", kTimestamp,
                         "/apollo/prod/configs/shop/default/application?ip=10.0.0.1&label=a+b"),
             "m16OkoeJtu/jlxclOUVjojmPPHE=");
 }
 
 TEST_F(SignedRequestTest, AcceptsASignatureOfAnyOfTheTargets) {
   for (const std::string& target : targets)
-    EXPECT_EQ(signer(sign_target(generated.plaintext, kTimestamp, target)), &key);
-  EXPECT_EQ(signer(sign_target(generated.plaintext, kTimestamp, "/other")), nullptr);
-  EXPECT_EQ(signer(sign_target("another key", kTimestamp, targets[0])), nullptr);
+    EXPECT_EQ(signer(sign_request_target(generated.plaintext, kTimestamp, target)), &key);
+  EXPECT_EQ(signer(sign_request_target(generated.plaintext, kTimestamp, "/other")), nullptr);
+  EXPECT_EQ(signer(sign_request_target("another key", kTimestamp, targets[0])), nullptr);
   EXPECT_EQ(signer(""), nullptr);
 }
 
 TEST_F(SignedRequestTest, ExpiresAfterAMinute) {
-  const std::string signature = sign_target(generated.plaintext, kTimestamp, targets[0]);
+  const std::string signature = sign_request_target(generated.plaintext, kTimestamp, targets[0]);
   EXPECT_EQ(signer(signature, kSigned + 60s), &key);
   EXPECT_EQ(signer(signature, kSigned - 60s), &key);
   EXPECT_EQ(signer(signature, kSigned + 61s), nullptr);
   EXPECT_EQ(signer(signature, kSigned - 61s), nullptr);
   for (const std::string_view broken : {"", "x", "-1", "18446744073709551615"})
-    EXPECT_EQ(signer(sign_target(generated.plaintext, broken, targets[0]), kSigned, broken), nullptr) << broken;
+    EXPECT_EQ(signer(sign_request_target(generated.plaintext, broken, targets[0]), kSigned, broken), nullptr) << broken;
 }
 
 TEST_F(SignedRequestTest, RejectsAKeyThatCannotBeDecrypted) {
   key.token.clear();
-  EXPECT_EQ(signer(sign_target("", kTimestamp, targets[0])), nullptr);
-  EXPECT_EQ(signer(sign_target(generated.plaintext, kTimestamp, targets[0])), nullptr);
+  EXPECT_EQ(signer(sign_request_target("", kTimestamp, targets[0])), nullptr);
+  EXPECT_EQ(signer(sign_request_target(generated.plaintext, kTimestamp, targets[0])), nullptr);
 }
 
 }  // namespace

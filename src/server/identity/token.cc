@@ -66,7 +66,7 @@ std::string compute_proof(std::string_view signature, std::string_view challenge
 
 }  // namespace
 
-std::string issue_token(const Claims& claims, std::string_view secret) {
+std::string issue_token(const TokenClaims& claims, std::string_view secret) {
   const json::object body{{"sub", claims.user},
                           {"jti", claims.token_id},
                           {"epoch", claims.token_epoch},
@@ -77,7 +77,7 @@ std::string issue_token(const Claims& claims, std::string_view secret) {
   return token + "." + sign_with_secret(secret, token);
 }
 
-Result<Claims> verify_token(std::string_view token, std::span<const std::string> public_keys,
+Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
                             std::chrono::milliseconds lifetime, Timestamp now) {
   const auto invalid = fail(errors::TokenInvalid{});
   if (token.size() > kMaxTokenBytes || std::ranges::count(token, '.') != 2) return invalid;
@@ -97,7 +97,7 @@ Result<Claims> verify_token(std::string_view token, std::span<const std::string>
   if (*issued_at > now + std::max<std::chrono::milliseconds>(lifetime, kVoterClockSkew)) return invalid;
   const Timestamp expires_at = std::min<Timestamp>(*claimed_expiry, *issued_at + lifetime);
   if (expires_at <= now) return invalid;
-  return Claims{.user = *user,
+  return TokenClaims{.user = *user,
                 .token_id = *id,
                 .token_epoch = *epoch,
                 .issued_at = *issued_at,

@@ -22,7 +22,7 @@ inline constexpr std::string_view kSecretHolderSubject = "cluster:secret";
 // A login with a password ends after this many times the lifetime of a token, so that a stolen token ends, too.
 inline constexpr int kMaxTokenLifetimesPerLogin = 7;
 
-struct Claims {
+struct TokenClaims {
   std::string user;
   std::string token_id;
   Revision token_epoch = 0;  // User::token_epoch when the token was issued
@@ -32,11 +32,11 @@ struct Claims {
   std::string public_key{};  // that has verified the token; not part of it
 };
 
-std::string issue_token(const Claims& claims, std::string_view secret);
+std::string issue_token(const TokenClaims& claims, std::string_view secret);
 // unauthenticated unless the signature is valid for one of `public_keys` (base/crypto/signature.h), and the token is
 // valid now. Whatever it claims, it expires at most `lifetime` after it was issued, and is renewable for at most
 // kMaxTokenLifetimesPerLogin times as long.
-Result<Claims> verify_token(std::string_view token, std::span<const std::string> public_keys,
+Result<TokenClaims> verify_token(std::string_view token, std::span<const std::string> public_keys,
                             std::chrono::milliseconds lifetime, Timestamp now);
 
 // Lets a server prove to a client that it has the secret with which the client's token was signed. Neither reveals

@@ -16,7 +16,7 @@ constexpr std::string_view kSecret = "a secret of at least thirty-two bytes";
 
 const Timestamp kNow = Timestamp(1'767'225'600'678ms);
 
-Claims claims() {
+TokenClaims claims() {
   return {.user = "张伟", .token_id = "t-1", .token_epoch = 17, .issued_at = kNow, .expires_at = kNow + 24h};
 }
 
@@ -25,7 +25,7 @@ std::string signed_token(std::string_view header, std::string_view body, std::st
   return part + "." + sign_with_secret(secret, part);
 }
 
-Result<Claims> verified(std::string_view token, std::string_view secret, Timestamp now) {
+Result<TokenClaims> verified(std::string_view token, std::string_view secret, Timestamp now) {
   return verify_token(token, std::vector{derive_public_key(secret)}, 24h, now);
 }
 
@@ -42,7 +42,7 @@ const std::string kHeader =
 constexpr std::string_view kBody = R"({"sub":"zhang","jti":"t-1","epoch":17,"iat":1767225600,"exp":1767312000})";
 
 TEST(Token, ContainsItsClaimsWithMilliseconds) {
-  const Claims read = verified(issue_token(claims(), kSecret), kSecret, kNow).value();
+  const TokenClaims read = verified(issue_token(claims(), kSecret), kSecret, kNow).value();
   EXPECT_EQ(read.user, "张伟");
   EXPECT_EQ(read.token_id, "t-1");
   EXPECT_EQ(read.token_epoch, 17u);
@@ -51,13 +51,13 @@ TEST(Token, ContainsItsClaimsWithMilliseconds) {
 }
 
 TEST(Token, RoundTripsLargeEpochs) {
-  Claims large = claims();
+  TokenClaims large = claims();
   large.token_epoch = (Revision{1} << 62) + 1;
   EXPECT_EQ(verified(issue_token(large, kSecret), kSecret, kNow).value().token_epoch, large.token_epoch);
 }
 
 TEST(Token, AcceptsTokensOfOtherJwtLibraries) {
-  const Claims read = verified(signed_token(kHeader, kBody), kSecret, kNow).value();
+  const TokenClaims read = verified(signed_token(kHeader, kBody), kSecret, kNow).value();
   EXPECT_EQ(read.user, "zhang");
   EXPECT_EQ(read.issued_at, Timestamp(1'767'225'600s));
 }
@@ -87,9 +87,9 @@ TEST(Token, CannotBeSignedWithThePublicKey) {
 }
 
 TEST(Token, CountsOnlyAsLongAsTheSettingsAllow) {
-  Claims forged = claims();
+  TokenClaims forged = claims();
   forged.expires_at = forged.renewable_until = kNow + 87'600h;
-  const Claims read = verified(issue_token(forged, kSecret), kSecret, kNow).value();
+  const TokenClaims read = verified(issue_token(forged, kSecret), kSecret, kNow).value();
   EXPECT_EQ(read.expires_at, kNow + 24h);
   EXPECT_EQ(read.renewable_until, kNow + 7 * 24h);
   EXPECT_TRUE(refused(issue_token(forged, kSecret), kSecret, kNow + 24h));

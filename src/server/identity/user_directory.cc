@@ -76,12 +76,12 @@ std::vector<const AccessKey*> to_key_pointers(const AccessKeys& keys) {
 
 UserDirectory::UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous)
     : organization_(new Organization{.application_teams = std::move(data.application_teams),
-                                     .rules = std::move(data.rules),
+                                     .content_rules = std::move(data.content_rules),
                                      .config_teams = std::move(data.config_teams),
                                      .public_applications = std::move(data.public_applications),
                                      .teams = std::move(data.teams)}),
       users_(std::move(data.users)),
-      keys_(std::move(data.keys)),
+      keys_(std::move(data.access_keys)),
       revoked_tokens_(std::make_shared<const RevokedTokens>(std::move(data.revoked_tokens))),
       workload_rules_(std::make_shared<const WorkloadRules>(
           to_key_pointers(keys_), previous != nullptr ? previous->workload_rules_.get() : nullptr)),
@@ -102,7 +102,7 @@ UserDirectory UserDirectory::with_update(Update update) const {
   next.updated_users_ = {update.changed_user_names.begin(), update.changed_user_names.end()};
   next.updated_keys_ = {update.changed_key_ids.begin(), update.changed_key_ids.end()};
   next.users_ = users_.with_changes(update.changed_user_names, std::move(update.users));
-  next.keys_ = keys_.with_changes(update.changed_key_ids, std::move(update.keys));
+  next.keys_ = keys_.with_changes(update.changed_key_ids, std::move(update.access_keys));
   std::vector<const AccessKey*> removed, added;
   for (const std::string& id : next.updated_keys_) {
     if (const AccessKey* const key = keys_.find(id)) removed.push_back(key);
@@ -127,7 +127,7 @@ bool UserDirectory::is_caller_unchanged(const Caller& caller, const UserDirector
     return previous.revoked_tokens_ == revoked_tokens_ && !updated_users_.contains(caller.name);
   // A new key can also stand for a workload. With a user, its delegated keys are updated.
   if (!caller.access_key_names.empty()) return previous.workload_rules_ == workload_rules_;
-  return !updated_keys_.contains(parse_key_actor(caller.name).id);
+  return !updated_keys_.contains(parse_access_key_actor(caller.name).id);
 }
 
 void UserDirectory::index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added) {
@@ -175,21 +175,21 @@ Result<Credential> UserDirectory::parse_credential(std::string_view authorizatio
   std::string_view bearer = authorization.substr(authorization.find(' ') + 1);
   while (bearer.starts_with(' '))
     bearer.remove_prefix(1);
-  if (bearer.starts_with("ck_")) return Credential{.token = {}, .key_hash = hash_access_key(bearer)};
+  if (bearer.starts_with("ck_")) return Credential{.token_claims = {}, .access_key_hash = hash_access_key(bearer)};
   auto claims = verify_token(bearer, policy_.token_public_keys, policy_.token_lifetime, now);
-  if (claims) return Credential{.token = *std::move(claims), .key_hash = {}};
+  if (claims) return Credential{.token_claims = *std::move(claims), .access_key_hash = {}};
   if (policy_.workload_verifier == nullptr) return unauthenticated_error();
   TRY(WorkloadPtr workload, policy_.workload_verifier->verify(bearer, client_ip, now));
   if (!workload) return unauthenticated_error();
-  return Credential{.token = {}, .key_hash = {}, .workload = std::move(workload)};
+  return Credential{.token_claims = {}, .access_key_hash = {}, .workload = std::move(workload)};
 }
 
 Result<CallerPtr> UserDirectory::resolve_caller(const Credential& credential, std::string_view client_ip, Timestamp now,
                                              const RevokedTokens& recently_revoked) const {
   if (credential.workload) return resolve_workload(*credential.workload, client_ip, now);
-  if (!credential.token && credential.key_hash.empty()) return anonymous_;
-  CallerPtr caller = credential.token ? resolve_token(*credential.token, now, recently_revoked)
-                                      : resolve_access_key(credential.key_hash, client_ip, now);
+  if (!credential.token_claims && credential.access_key_hash.empty()) return anonymous_;
+  CallerPtr caller = credential.token_claims ? resolve_token(*credential.token_claims, now, recently_revoked)
+                                      : resolve_access_key(credential.access_key_hash, client_ip, now);
   if (!caller) return unauthenticated_error();
   return caller;
 }
@@ -225,8 +225,8 @@ Result<CallerPtr> UserDirectory::resolve_workload(const Workload& workload, std:
   Caller caller = merge_key_callers(std::move(keys));
   caller.access_key_names = std::move(names);
   if (caller.expires_at == Timestamp{} || workload.expires_at < caller.expires_at) caller.expires_at = workload.expires_at;
-  caller.workload = workload.description;
-  caller.workload_source = workload.source;
+  caller.workload_description = workload.description;
+  caller.workload_source = workload.release_source;
   return std::make_shared<const Caller>(std::move(caller));
 }
 
@@ -245,7 +245,7 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
     }
   }
   return {.kind = Caller::Kind::access_key,
-          .name = format_key_actor(key.id, key.name),
+          .name = format_access_key_actor(key.id, key.name),
           .grants = std::move(grants),
           .token_id = {},
           .expires_at = key.expires_at.value_or(Timestamp{}),
@@ -257,7 +257,7 @@ Caller UserDirectory::make_caller(const AccessKey& key) const {
           .public_applications = organization_->public_applications};
 }
 
-CallerPtr UserDirectory::resolve_token(const Claims& claims, Timestamp now, const RevokedTokens& recently_revoked) const {
+CallerPtr UserDirectory::resolve_token(const TokenClaims& claims, Timestamp now, const RevokedTokens& recently_revoked) const {
   if (claims.expires_at <= now || revoked_tokens_->contains(claims.token_id) || recently_revoked.contains(claims.token_id))
     return nullptr;
   // The keys of an observer change while it runs.
@@ -313,7 +313,7 @@ CallerPtr UserDirectory::make_caller_if_valid(const AccessKey& key, Timestamp no
 }
 
 CallerPtr UserDirectory::find_caller_by_name(std::string_view name, Timestamp now) const {
-  if (const std::string_view id = parse_key_actor(name).id; !id.empty()) {
+  if (const std::string_view id = parse_access_key_actor(name).id; !id.empty()) {
     const AccessKey* const key = keys_.find(id);
     return key == nullptr ? nullptr : make_caller_if_valid(*key, now);
   }
@@ -355,10 +355,10 @@ const Team* UserDirectory::find_team(std::string_view name) const {
 
 bool UserDirectory::requires_rollout(const std::string& environment, const std::string& application,
                                 const std::string& config) const {
-  const auto required = organization_->rules.rollout_teams.find(environment);
-  if (required == organization_->rules.rollout_teams.end()) return false;
+  const auto required = organization_->content_rules.rollout_teams_by_environment.find(environment);
+  if (required == organization_->content_rules.rollout_teams_by_environment.end()) return false;
   const auto owner = organization_->application_teams->find(application);
-  const ConfigTeams* const shared =
+  const TeamByConfigName* const shared =
       application == policy_.shared_application ? organization_->config_teams.get() : nullptr;
   return std::ranges::any_of(required->second, [&](const std::string& team) {
     if (shared != nullptr && find_governing_team(*shared, config) == team) return true;

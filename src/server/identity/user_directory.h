@@ -37,18 +37,18 @@ using RevokedTokens = std::unordered_map<std::string, Timestamp>;  // token id â
 // Settings for checking contents: server/service/checks/content_policy.h.
 struct ContentRules {
   using StringListMap = std::unordered_map<std::string, std::vector<std::string>>;
-  StringListMap parsers;           // by application: "spring-boot@3.5"
-  StringListMap refused_warnings;  // by environment: codes, or "all"
+  StringListMap parsers_by_application;           // by application: "spring-boot@3.5"
+  StringListMap refused_warnings_by_environment;  // by environment: codes, or "all"
   // By environment: the teams whose applications need steps there, or "" for all applications. Only says for which
   // changes the state needs facts about instances: it decides itself.
-  StringListMap rollout_teams;
+  StringListMap rollout_teams_by_environment;
 };
 
 // A parsed credential with a verified signature. It stays valid when the directory changes; the caller must be looked
 // up again.
 struct Credential {
-  std::optional<Claims> token;
-  std::string key_hash;                        // of an access key
+  std::optional<TokenClaims> token_claims;
+  std::string access_key_hash;                        // of an access key
   std::shared_ptr<const Workload> workload{};  // with none of the three, the caller is anonymous
 };
 
@@ -67,12 +67,12 @@ class UserDirectory {
  public:
   struct Data {
     std::vector<User> users;
-    std::vector<AccessKey> keys;
+    std::vector<AccessKey> access_keys;
     RevokedTokens revoked_tokens;
     std::shared_ptr<const ApplicationTeams> application_teams = std::make_shared<const ApplicationTeams>();
-    ContentRules rules{};
+    ContentRules content_rules{};
     std::vector<Team> teams{};                                    // ordered by name
-    std::shared_ptr<const ConfigTeams> config_teams{};            // of the shared application; null if it has none
+    std::shared_ptr<const TeamByConfigName> config_teams{};            // of the shared application; null if it has none
     std::vector<std::string> applications{};                      // without those that a publish has created since
     std::shared_ptr<const PublicApplications> public_applications{};  // null: none
   };
@@ -80,10 +80,10 @@ class UserDirectory {
   UserDirectory(Data data, AuthPolicy policy, const UserDirectory* previous = nullptr);
 
   struct Update {
-    // Of the users and keys that have changed. Those that `users` and `keys` lack were deleted.
+    // Of the users and keys that have changed. Those that `users` and `access_keys` lack were deleted.
     std::vector<std::string> changed_user_names{}, changed_key_ids{};
     std::vector<User> users{};
-    std::vector<AccessKey> keys{};
+    std::vector<AccessKey> access_keys{};
     std::optional<RevokedTokens> revoked_tokens{};  // all of them, if they have changed
     std::vector<std::string> new_applications{};    // without a team or any other property
   };
@@ -104,7 +104,7 @@ class UserDirectory {
   // Finds a user or access key by its name in audit records, with its current permissions. For scheduled jobs. Null
   // if it was deleted, disabled or revoked, or has expired.
   CallerPtr find_caller_by_name(std::string_view name, Timestamp now) const;
-  CallerPtr make_caller_if_valid(const AccessKey& key, Timestamp now) const;  // the same for one of keys()
+  CallerPtr make_caller_if_valid(const AccessKey& key, Timestamp now) const;  // the same for one of access_keys()
 
   // What the user may do while it is enabled. It need not be one of users().
   Caller make_caller(const User& user) const;
@@ -125,8 +125,8 @@ class UserDirectory {
   const Caller& anonymous_caller() const { return *anonymous_; }
   // By Application::anonymous_read, whatever the setting of the node is.
   bool allows_anonymous_read(std::string_view environment, std::string_view application) const;
-  const ContentRules& content_rules() const { return organization_->rules; }
-  // By ContentRules::rollout_teams. `config`: its name.
+  const ContentRules& content_rules() const { return organization_->content_rules; }
+  // By ContentRules::rollout_teams_by_environment. `config`: its name.
   bool requires_rollout(const std::string& environment, const std::string& application, const std::string& config) const;
   const AuthPolicy& policy() const { return policy_; }
 
@@ -134,7 +134,7 @@ class UserDirectory {
   CallerPtr resolve_access_key(const std::string& hash, std::string_view client_ip, Timestamp now) const;
   Result<CallerPtr> resolve_workload(const Workload& workload, std::string_view client_ip, Timestamp now) const;
   Caller make_caller(const AccessKey& key) const;
-  CallerPtr resolve_token(const Claims& claims, Timestamp now, const RevokedTokens& recently_revoked) const;
+  CallerPtr resolve_token(const TokenClaims& claims, Timestamp now, const RevokedTokens& recently_revoked) const;
 
   void index_keys(std::vector<const AccessKey*> removed, std::span<const AccessKey* const> added);
   void add_applications(std::vector<std::string> names);
@@ -142,8 +142,8 @@ class UserDirectory {
   // What no Update changes.
   struct Organization {
     std::shared_ptr<const ApplicationTeams> application_teams;
-    ContentRules rules;
-    std::shared_ptr<const ConfigTeams> config_teams;
+    ContentRules content_rules;
+    std::shared_ptr<const TeamByConfigName> config_teams;
     std::shared_ptr<const PublicApplications> public_applications;
     std::vector<Team> teams;
     MembershipIndex memberships{teams};  // points into `teams`

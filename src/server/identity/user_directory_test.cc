@@ -37,7 +37,7 @@ class DirectoryTest : public testing::Test {
                                    kDirectorySecret);
   }
   AccessKey& add_key() {
-    AccessKey& added = content.keys.emplace_back();
+    AccessKey& added = content.access_keys.emplace_back();
     added.id = key.id;
     added.secret_hash = key.secret_hash;
     added.applications = {"shop"};
@@ -56,7 +56,7 @@ class DirectoryTest : public testing::Test {
                  .grants = {{.role = Role::publisher, .scope = {.environment = "prod"}}},
                  .token_epoch = 3},
                 {.name = "bob", .disabled = true, .token_epoch = 3}},
-      .keys = {},
+      .access_keys = {},
       .revoked_tokens = {},
       .application_teams = std::make_shared<const ApplicationTeams>(ApplicationTeams{{"shop", "sales"}})};
   const GeneratedAccessKey key = generate_access_key();
@@ -111,11 +111,11 @@ TEST_F(DirectoryTest, ChecksVerifiedTokensWithTheCurrentDirectoryAndTime) {
   const Credential key_credential = directory().parse_credential("Bearer " + key.plaintext, "", kRequestTime).value();
   EXPECT_TRUE(directory().resolve_caller(token_credential, "", kRequestTime));
   EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime + 1h)) << "expired";
-  content.keys[0].allowed_ips = {"10.0.0.0/8"};
+  content.access_keys[0].allowed_ips = {"10.0.0.0/8"};
   EXPECT_TRUE(directory().resolve_caller(key_credential, "10.0.0.1", kRequestTime));
   EXPECT_FALSE(directory().resolve_caller(key_credential, "192.168.0.1", kRequestTime));
   content.users[0].token_epoch = 9;
-  content.keys[0].revoked = true;
+  content.access_keys[0].revoked = true;
   EXPECT_FALSE(directory().resolve_caller(token_credential, "", kRequestTime));
   EXPECT_FALSE(directory().resolve_caller(key_credential, "10.0.0.1", kRequestTime));
   EXPECT_FALSE(directory().parse_credential("Bearer x.y.z", "", kRequestTime));
@@ -153,7 +153,7 @@ TEST_F(DirectoryTest, RejectsExpiredAndRevokedAccessKeys) {
   add_key().expires_at = kRequestTime + 1h;
   EXPECT_EQ(directory().authenticate("Bearer " + key.plaintext, "", kRequestTime).value()->expires_at, kRequestTime + 1h);
   expect_refused("Bearer " + key.plaintext, "", kRequestTime + 1h);
-  content.keys[0].revoked = true;
+  content.access_keys[0].revoked = true;
   expect_refused("Bearer " + key.plaintext);
 }
 
@@ -194,7 +194,7 @@ TEST_F(DirectoryTest, ResolvesTheCallerOfAScheduledActionWithCurrentRights) {
   EXPECT_TRUE(directory().find_caller_by_name("key:" + key.id, kRequestTime)->has_permission(Permission::edit_draft, "dev", "shop"));
   EXPECT_EQ(directory().find_caller_by_name("bob", kRequestTime), nullptr);
   content.users[0].disabled = true;
-  content.keys[0].revoked = true;
+  content.access_keys[0].revoked = true;
   EXPECT_EQ(directory().find_caller_by_name("ann", kRequestTime), nullptr);
   EXPECT_EQ(directory().find_caller_by_name("key:" + key.id, kRequestTime), nullptr);
 }
@@ -225,12 +225,12 @@ TEST_F(DirectoryTest, FindsTheKeysThatAnApplicationHasInAnEnvironment) {
   EXPECT_EQ(directory().find_signing_keys("dev", "shop", kRequestTime).size(), 1u);
   EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty());
   EXPECT_TRUE(directory().find_signing_keys("dev", "ledger", kRequestTime).empty());
-  content.keys[0].environment = "";
+  content.access_keys[0].environment = "";
   EXPECT_EQ(directory().find_signing_keys("prod", "shop", kRequestTime).size(), 1u) << "a key of all environments";
-  content.keys[0].role = Role::publisher;
+  content.access_keys[0].role = Role::publisher;
   EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty()) << "a key of a pipeline";
-  content.keys[0].role = Role::viewer;
-  content.keys[0].revoked = true;
+  content.access_keys[0].role = Role::viewer;
+  content.access_keys[0].revoked = true;
   EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty());
   add_key().secret_hash = boost::json::serialize(encode_workload_rule({.issuer = "kubernetes", .claims = {{"sub", {"web"}}}}));
   EXPECT_TRUE(directory().find_signing_keys("prod", "shop", kRequestTime).empty()) << "a key without a secret cannot sign";

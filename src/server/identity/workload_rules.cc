@@ -110,7 +110,7 @@ struct WorkloadRules::ParsedRule {
   std::vector<std::pair<std::size_t, std::string>> owners{};  // each make_owner_key(), after its hash
 };
 
-std::shared_ptr<const WorkloadRules::ParsedRule> WorkloadRules::parse(const AccessKey& key) {
+std::shared_ptr<const WorkloadRules::ParsedRule> WorkloadRules::parse_rule(const AccessKey& key) {
   auto stored = decode_workload_rule(key.secret_hash);
   if (!stored) return nullptr;
   ParsedRule parsed{.key_id = key.id, .stored = key.secret_hash, .rule = *std::move(stored)};
@@ -137,7 +137,7 @@ WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const Workl
   }
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto old = known.find(keys[i]->id);
-    auto parsed = old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse(*keys[i]);
+    auto parsed = old != known.end() && old->second->stored == keys[i]->secret_hash ? old->second : parse_rule(*keys[i]);
     if (parsed) entries_.push_back({.parsed = std::move(parsed), .key_index = i});
   }
   // The first key that allows a change is its actor. So a user with the role keys cannot become the author of others.
@@ -146,9 +146,9 @@ WorkloadRules::WorkloadRules(std::span<const AccessKey* const> keys, const Workl
   });
   for (std::size_t i = 0; i < entries_.size(); ++i) {
     for (const auto& [hash, owner] : entries_[i].parsed->owners)
-      by_owner_.push_back({.hash = hash, .owner = owner, .entry_index = i});
+      owner_index_.push_back({.hash = hash, .owner = owner, .entry_index = i});
   }
-  std::ranges::sort(by_owner_, {}, &OwnerIndexEntry::hash);
+  std::ranges::sort(owner_index_, {}, &OwnerIndexEntry::hash);
 }
 
 std::vector<std::size_t> WorkloadRules::find_candidates(const Workload& workload) const {
@@ -156,7 +156,7 @@ std::vector<std::size_t> WorkloadRules::find_candidates(const Workload& workload
   const auto add = [&](std::string_view claim, std::string_view pattern) {
     const std::string owner = make_owner_key(workload.issuer, claim, pattern);
     for (const OwnerIndexEntry& candidate :
-         std::ranges::equal_range(by_owner_, std::hash<std::string>{}(owner), {}, &OwnerIndexEntry::hash)) {
+         std::ranges::equal_range(owner_index_, std::hash<std::string>{}(owner), {}, &OwnerIndexEntry::hash)) {
       if (candidate.owner == owner) found.push_back(candidate.entry_index);
     }
   };

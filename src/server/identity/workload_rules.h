@@ -48,11 +48,11 @@ class WorkloadRules {
     std::string_view owner;  // issuer, claim and value
     std::size_t entry_index;
   };
-  static std::shared_ptr<const ParsedRule> parse(const AccessKey& key);
+  static std::shared_ptr<const ParsedRule> parse_rule(const AccessKey& key);
   std::vector<std::size_t> find_candidates(const Workload& workload) const;
 
   std::vector<Entry> entries_;          // in order of priority
-  std::vector<OwnerIndexEntry> by_owner_;  // sorted by hash
+  std::vector<OwnerIndexEntry> owner_index_;  // sorted by hash
 };
 
 }  // namespace cc::identity

@@ -75,7 +75,7 @@ std::string ci_job_source(const WorkloadClaims& claims) {
   const std::string repository = site + "/" + claim(is_gitlab ? "project_path" : "repository");
   const std::string run = claim(is_gitlab ? "job_id" : "run_id");
   return serialize_release_source(
-      sanitize_source({.repository = repository,
+      sanitize_release_source({.repository = repository,
                .commit = claim("sha"),
                .run_url = run.empty() ? "" : repository + (is_gitlab ? "/-/jobs/" : "/actions/runs/") + run,
                .user = claim(is_gitlab ? "user_login" : "actor"),
@@ -115,12 +115,12 @@ Result<WorkloadPtr> parse_workload(const json::object& claims, const WorkloadVer
   workload.not_before = not_before.value_or(Timestamp{});
   workload.issued_at = issued_at ? issued_at : not_before;
   workload.description = describe_workload(issuer, workload.claims);
-  workload.source = ci_job_source(workload.claims);
+  workload.release_source = ci_job_source(workload.claims);
   return std::make_shared<const Workload>(std::move(workload));
 }
 
 std::size_t workload_bytes(const Workload& workload) {
-  std::size_t bytes = sizeof workload + workload.description.size() + workload.source.size();
+  std::size_t bytes = sizeof workload + workload.description.size() + workload.release_source.size();
   for (const auto& [name, value] : workload.claims)
     bytes += kClaimOverheadBytes + name.size() + value.size();
   return bytes;
@@ -129,7 +129,7 @@ std::size_t workload_bytes(const Workload& workload) {
 }  // namespace
 
 Result<> Workload::validate(Timestamp now) const {
-  if (expires_at <= now) return workload_token_error(errors::WorkloadTokenExpired{.time = format_time(expires_at)});
+  if (expires_at <= now) return workload_token_error(errors::WorkloadTokenExpired{.time = format_timestamp(expires_at)});
   if (not_before - kIssuerClockSkew > now) return workload_token_error(errors::IdTokenNotValidYet{});
   if (expires_at - std::min(issued_at.value_or(now), now) > max_lifetime + kIssuerClockSkew)
     return workload_token_error(errors::WorkloadTokenLivesTooLong{.limit = format_duration(max_lifetime)});
@@ -142,7 +142,7 @@ WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std:
     : issuers_(std::move(issuers)),
       audiences_(std::move(audiences)),
       request_key_refresh_(std::move(request_key_refresh)),
-      keys_(issuers_.size()),
+      key_sets_(issuers_.size()),
       token_cache_(kTokenCacheBytes) {}
 
 Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip, Timestamp now) {
@@ -157,24 +157,24 @@ Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string
   if (!claims || !claims->contains("iss")) return nullptr;
   TRY(const Signer signer, check_signature(token, get_string_member(*claims, "iss"), client_ip, now));
   // A refusal is kept, too: everybody can get a token that GitHub has signed.
-  Result<WorkloadPtr> workload = parse_workload(*claims, issuers_[signer.issuer], signer.key, audiences_);
+  Result<WorkloadPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences_);
   const std::lock_guard lock(mutex_);
   token_cache_.put(hash, workload, workload ? workload_bytes(**workload) : token.size());
   return workload;
 }
 
-Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_view token, std::string_view url,
+Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_view token, std::string_view issuer_url,
                                                                    std::string_view client_ip, Timestamp now) {
   const auto header = decode_jwt_segment(token, 0);
   if (!header || header->contains("crit")) return workload_token_error(errors::IdTokenNotJwt{});
-  TRY(const std::vector<Signer> signers, find_signers(url, *header));
+  TRY(const std::vector<Signer> signers, find_signers(issuer_url, *header));
 
   // Networks share the counters, but with other ones in each second.
   const std::int64_t second = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
   FailureCounter& failures = signature_failures_[hash128(fmt::format("{} {}", second, client_network(client_ip))).low % signature_failures_.size()];
   {
     const std::lock_guard lock(mutex_);
-    if (failures.second != second) failures = {.second = second};
+    if (failures.epoch_second != second) failures = {.epoch_second = second};
     if (failures.count >= kMaxSignatureFailuresPerSecond) return fail(errors::TooManyWrongSignatures{});
   }
   for (const Signer& signer : signers) {
@@ -185,10 +185,10 @@ Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_v
   return workload_token_error(errors::IdTokenWrongSignature{});
 }
 
-Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std::string_view url,
+Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std::string_view issuer_url,
                                                                              const json::object& header) {
-  if (std::ranges::find(issuers_, url, &Issuer::url) == issuers_.end())
-    return workload_token_error(errors::WorkloadUnknownIssuer{.issuer = url});
+  if (std::ranges::find(issuers_, issuer_url, &Issuer::url) == issuers_.end())
+    return workload_token_error(errors::WorkloadUnknownIssuer{.issuer = issuer_url});
   const std::string_view algorithm = get_string_member(header, "alg"), key_id = get_string_member(header, "kid");
   if (!is_public_key_algorithm(algorithm))
     return workload_token_error(errors::IdTokenOtherAlgorithm{.algorithm = escape_unprintable(algorithm, 20)});
@@ -196,37 +196,37 @@ Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std
   std::vector<Signer> signers;
   const std::lock_guard lock(mutex_);
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
-    if (issuers_[i].url != url) continue;
-    for (const auto& entry : keys_[i].keys) {
-      if (entry->key.id() == key_id && entry->key.supports_algorithm(algorithm)) signers.push_back({.issuer = i, .key = entry});
+    if (issuers_[i].url != issuer_url) continue;
+    for (const auto& entry : key_sets_[i].keys) {
+      if (entry->key.id() == key_id && entry->key.supports_algorithm(algorithm)) signers.push_back({.issuer_index = i, .key = entry});
     }
   }
   if (!signers.empty()) return signers;
   bool is_pending = false;
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
-    if (issuers_[i].url == url && is_key_pending(i, key_id)) is_pending = true;
+    if (issuers_[i].url == issuer_url && is_key_pending(i, key_id)) is_pending = true;
   }
-  if (is_pending) return fail(errors::IssuerKeysPending{.issuer = url});
+  if (is_pending) return fail(errors::IssuerKeysPending{.issuer = issuer_url});
   return workload_token_error(errors::WorkloadUnknownKey{});
 }
 
 // Requires: the lock.
-bool WorkloadVerifier::is_key_pending(std::size_t issuer, std::string_view key_id) {
-  IssuerKeySet& key_set = keys_[issuer];
+bool WorkloadVerifier::is_key_pending(std::size_t issuer_index, std::string_view key_id) {
+  IssuerKeySet& key_set = key_sets_[issuer_index];
   if (key_set.unknown_key_ids.size() >= kMaxUnknownKeys) key_set.unknown_key_ids.clear();
   const std::uint64_t first_seen = key_set.unknown_key_ids.try_emplace(sha256(key_id), key_set.fetches_started).first->second;
-  request_key_refresh_(issuer);  // also for a key that counts as wrong: it may be published later
+  request_key_refresh_(issuer_index);  // also for a key that counts as wrong: it may be published later
   return key_set.fetches_done <= first_seen;
 }
 
 void WorkloadVerifier::on_fetch_started(std::size_t issuer_index) {
   const std::lock_guard lock(mutex_);
-  ++keys_[issuer_index].fetches_started;
+  ++key_sets_[issuer_index].fetches_started;
 }
 
 bool WorkloadVerifier::set_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys) {
   const std::lock_guard lock(mutex_);
-  IssuerKeySet& key_set = keys_[issuer_index];
+  IssuerKeySet& key_set = key_sets_[issuer_index];
   key_set.fetches_done = key_set.fetches_started;
   const std::size_t withdrawn = std::erase_if(key_set.keys, [&](const std::shared_ptr<IssuerKey>& known) {
     known->withdrawn = std::ranges::find(keys, known->key) == keys.end();

@@ -38,7 +38,7 @@ struct Workload {
   std::string issuer;  // its name
   WorkloadClaims claims;
   std::string description;    // for audit records: the issuer and the claims that name the pod or job; printable
-  std::string source{};       // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
+  std::string release_source{};       // of the job of a pipeline, as in ReleaseInfo; "" for other workloads
   std::string owner_claim{};  // WorkloadVerifier::Issuer::owner_claim
   Timestamp not_before{}, expires_at{};
   std::optional<Timestamp> issued_at{};
@@ -84,23 +84,23 @@ class WorkloadVerifier {
     std::map<std::string, std::uint64_t> unknown_key_ids;  // hash of a key's id → fetches_started when a token first named it
   };
   struct Signer {
-    std::size_t issuer;
+    std::size_t issuer_index;
     std::shared_ptr<const IssuerKey> key;
   };
   struct FailureCounter {
-    std::int64_t second = 0;
+    std::int64_t epoch_second = 0;
     unsigned count = 0;
   };
 
-  Result<std::vector<Signer>> find_signers(std::string_view url, const boost::json::object& header);
-  bool is_key_pending(std::size_t issuer, std::string_view key_id);
-  Result<Signer> check_signature(std::string_view token, std::string_view url, std::string_view client_ip, Timestamp now);
+  Result<std::vector<Signer>> find_signers(std::string_view issuer_url, const boost::json::object& header);
+  bool is_key_pending(std::size_t issuer_index, std::string_view key_id);
+  Result<Signer> check_signature(std::string_view token, std::string_view issuer_url, std::string_view client_ip, Timestamp now);
 
   const std::vector<Issuer> issuers_;
   const std::vector<std::string> audiences_;
   const std::function<void(std::size_t)> request_key_refresh_;
   std::mutex mutex_;                         // guards the following members; not held while a signature is verified
-  std::vector<IssuerKeySet> keys_;           // as issuers_
+  std::vector<IssuerKeySet> key_sets_;           // as issuers_
   LruCache<Result<WorkloadPtr>> token_cache_;   // by the hash of the token
   std::array<FailureCounter, 64> signature_failures_{};  // by the hash of the network
 };

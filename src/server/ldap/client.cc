@@ -22,7 +22,7 @@ std::string describe_certificate(const std::optional<CertificateInfo>& certifica
   if (!certificate) return "ldap.plain_text: true";
   const std::string names =
       certificate->alt_names.empty() ? certificate->common_name : fmt::format("{}", fmt::join(certificate->alt_names, ", "));
-  return certificate->not_after ? fmt::format("{} ({})", names, format_time(*certificate->not_after)) : names;
+  return certificate->not_after ? fmt::format("{} ({})", names, format_timestamp(*certificate->not_after)) : names;
 }
 
 }  // namespace
@@ -31,7 +31,7 @@ Client::Client(Options options, const Clock& clock)
     : options_(apply_defaults(std::move(options))), clock_(clock), hmac_key_(random_bytes(32)), ordered_servers_(options_.servers) {}
 
 // A server that hangs leaves time for the others.
-Result<std::unique_ptr<Connection>> Client::open(const Server& server, const Deadline& deadline) const {
+Result<std::unique_ptr<Connection>> Client::open_connection(const Server& server, const Deadline& deadline) const {
   const std::chrono::milliseconds step = options_.timeout / static_cast<int>(options_.servers.size());
   return Connection::open(server, options_, {.deadline = deadline, .operation_timeout = step}, clock_.wall_time());
 }
@@ -43,7 +43,7 @@ Result<> Client::bind_service_account(Connection& connection, const Server& serv
 }
 
 UserSearcher Client::make_searcher(Connection& connection) const {
-  return UserSearcher(options_, [&connection](const Query& query) { return connection.search(query); }, clock_.wall_time());
+  return UserSearcher(options_, [&connection](const SearchRequest& query) { return connection.search(query); }, clock_.wall_time());
 }
 
 Result<> Client::with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback) {
@@ -64,25 +64,25 @@ Result<> Client::with_failover(const Deadline& deadline, const std::function<Res
 
 Result<> Client::with_searcher(const Deadline& deadline, const std::function<Result<>(const UserSearcher&)>& callback) {
   return with_failover(deadline, [&](const Server& server) -> Result<> {
-    TRY(const auto connection, open(server, deadline));
+    TRY(const auto connection, open_connection(server, deadline));
     TRYV(bind_service_account(*connection, server));
     return callback(make_searcher(*connection));
   });
 }
 
-Result<> Client::check_password(const Server& server, const UserEntry& person, std::string_view password,
+Result<> Client::check_password(const Server& server, const UserEntry& user, std::string_view password,
                                 const Deadline& deadline) {
   const std::string digest =
-      hmac_sha256(hmac_key_, fmt::format("{}\n{}\n{}", person.account_id, person.password_version, password));
+      hmac_sha256(hmac_key_, fmt::format("{}\n{}\n{}", user.account_id, user.password_version, password));
   {
     const std::lock_guard lock(mutex_);
     const auto it = rejected_passwords_.find(digest);
     if (it != rejected_passwords_.end() && clock_.now() < it->second) return fail(errors::LdapPasswordWrongAgain{});
   }
   // The other connection stays that of the service account.
-  TRY(const auto connection, open(server, deadline));
-  Result<> bound = connection->bind(person.dn, password);
-  if (bound || !bound.error().is<errors::LdapPasswordWrong>() || person.password_version.empty()) return bound;
+  TRY(const auto connection, open_connection(server, deadline));
+  Result<> bound = connection->bind(user.dn, password);
+  if (bound || !bound.error().is<errors::LdapPasswordWrong>() || user.password_version.empty()) return bound;
   const std::lock_guard lock(mutex_);
   const SteadyTime now = clock_.now();
   std::erase_if(rejected_passwords_, [&](const auto& entry) { return entry.second <= now; });
@@ -94,7 +94,7 @@ Result<AuthResult> Client::authenticate(std::string_view name, std::string_view 
                                            const std::function<Result<>(const UserEntry&)>& pre_bind_check) {
   AuthResult result;
   TRYV(with_failover(deadline, [&](const Server& server) -> Result<> {
-    TRY(const auto connection, open(server, deadline));
+    TRY(const auto connection, open_connection(server, deadline));
     TRYV(bind_service_account(*connection, server));
     const UserSearcher searcher = make_searcher(*connection);
     TRY(result.user, searcher.find_by_name(name));
@@ -117,7 +117,7 @@ Diagnosis Client::diagnose(std::string_view name, const Deadline& deadline) {
   };
   std::unique_ptr<Connection> first;
   for (const Server& server : options_.servers) {
-    auto connection = open(server, deadline);
+    auto connection = open_connection(server, deadline);
     if (!connection && is_connection_error(connection.error())) {
       record_failure("server", connection.error());
       continue;

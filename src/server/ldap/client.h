@@ -64,10 +64,10 @@ class Client {
 
  private:
   Result<> with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback);
-  Result<std::unique_ptr<Connection>> open(const Server& server, const Deadline& deadline) const;
+  Result<std::unique_ptr<Connection>> open_connection(const Server& server, const Deadline& deadline) const;
   Result<> bind_service_account(Connection& connection, const Server& server) const;
   UserSearcher make_searcher(Connection& connection) const;
-  Result<> check_password(const Server& server, const UserEntry& person, std::string_view password,
+  Result<> check_password(const Server& server, const UserEntry& user, std::string_view password,
                           const Deadline& deadline);
 
   const Options options_;

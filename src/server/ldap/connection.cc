@@ -95,7 +95,7 @@ Error certificate_error(const Server& server, const CertificateInfo& certificate
     return errors::LdapCertificateForOtherName{.server = server.url(), .names = names};
   }
   if (certificate.not_after && *certificate.not_after < now)
-    return errors::LdapCertificateExpired{.server = server.url(), .time = format_time(*certificate.not_after)};
+    return errors::LdapCertificateExpired{.server = server.url(), .time = format_timestamp(*certificate.not_after)};
   return errors::LdapCertificateUntrusted{.server = server.url()};
 }
 
@@ -119,7 +119,7 @@ std::optional<Entry> read_entry(LDAP* handle, LDAPMessage* message, const std::v
     for (berval** value = raw_values.get(); value != nullptr && *value != nullptr; ++value) {
       if ((*value)->bv_len > 0) values.emplace_back((*value)->bv_val, (*value)->bv_len);
     }
-    entry.values[attribute] = std::move(values);
+    entry.attributes[attribute] = std::move(values);
   }
   return entry;
 }
@@ -152,16 +152,16 @@ Connection::~Connection() {
   if (handle_ != nullptr) run_with_timeout([&] { return ldap_unbind_ext(handle_, nullptr, nullptr); });
 }
 
-std::string Connection::describe_result(int result) const {
+std::string Connection::describe_result(int result_code) const {
   const std::string diagnostic = get_string_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE);
-  const std::string text = ldap_err2string(result);
+  const std::string text = ldap_err2string(result_code);
   return diagnostic.empty() ? text : text + " (" + escape_unprintable(diagnostic, kMaxDiagnostic) + ")";
 }
 
-std::optional<Error> Connection::connection_error(int result) const {
+std::optional<Error> Connection::connection_error(int result_code) const {
   if (timed_out_) return Error(errors::LdapTooSlow{.server = server_.url()});
-  if (result != LDAP_SERVER_DOWN && result != LDAP_TIMEOUT && result != LDAP_DECODING_ERROR) return std::nullopt;
-  return Error(errors::LdapNoAnswer{.server = server_.url(), .cause = describe_result(result)});
+  if (result_code != LDAP_SERVER_DOWN && result_code != LDAP_TIMEOUT && result_code != LDAP_DECODING_ERROR) return std::nullopt;
+  return Error(errors::LdapNoAnswer{.server = server_.url(), .cause = describe_result(result_code)});
 }
 
 Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, const Timeouts& timeouts) {
@@ -190,11 +190,11 @@ Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, co
 }
 
 // Each option is set, so that neither ldap.conf nor a variable such as LDAPTLS_REQCERT weakens the check.
-Result<> Connection::start_tls(const Options& options, bool verify) {
+Result<> Connection::start_tls(const Options& options, bool verify_certificate) {
   {
     const std::lock_guard lock(setup_mutex());
     const std::string ca_file = resolve_ca_file(options);
-    const int require = verify ? LDAP_OPT_X_TLS_DEMAND : LDAP_OPT_X_TLS_NEVER;
+    const int require = verify_certificate ? LDAP_OPT_X_TLS_DEMAND : LDAP_OPT_X_TLS_NEVER;
     const int min_version = LDAP_OPT_X_TLS_PROTOCOL_TLS1_2, is_server = 0;
     const auto set = [&](int option, const void* value) {
       return ldap_set_option(handle_, option, value) == LDAP_OPT_SUCCESS;
@@ -208,7 +208,7 @@ Result<> Connection::start_tls(const Options& options, bool verify) {
     }
   }
   const int result =
-      run_with_timeout([&] { return server_.ldaps ? ldap_install_tls(handle_) : ldap_start_tls_s(handle_, nullptr, nullptr); });
+      run_with_timeout([&] { return server_.use_ldaps ? ldap_install_tls(handle_) : ldap_start_tls_s(handle_, nullptr, nullptr); });
   if (timed_out_) return fail(errors::LdapTooSlow{.server = server_.url()});
   if (result == LDAP_SUCCESS && ldap_tls_inplace(handle_) != 0) return {};
   return fail(errors::LdapTlsFailed{.server = server_.url(), .cause = describe_result(result)});
@@ -217,7 +217,7 @@ Result<> Connection::start_tls(const Options& options, bool verify) {
 Result<std::unique_ptr<Connection>> Connection::open(const Server& server, const Options& options,
                                                      const Timeouts& timeouts, Timestamp now) {
   TRY(std::unique_ptr<Connection> connection, connect(server, timeouts));
-  if (options.allow_plaintext && !server.ldaps) return connection;
+  if (options.allow_plaintext && !server.use_ldaps) return connection;
   const Result<> encrypted = connection->start_tls(options, true);
   if (encrypted) return connection;
   if (!encrypted.error().is<errors::LdapTlsFailed>()) return fail(encrypted.error());
@@ -257,7 +257,7 @@ Result<> Connection::bind(const std::string& dn, std::string_view password) {
   return fail(errors::LdapBindFailed{.server = server_.url(), .cause = describe_result(result)});
 }
 
-Result<std::vector<Entry>> Connection::search(const Query& query) {
+Result<std::vector<Entry>> Connection::search(const SearchRequest& query) {
   std::vector<std::string> names = query.attributes;
   if (names.empty()) names.emplace_back(LDAP_NO_ATTRS);
   std::vector<char*> pointers;

@@ -39,17 +39,17 @@ class Connection {
 
   // unauthenticated if the server refuses it, and for a password that a server could take for an anonymous bind.
   Result<> bind(const std::string& dn, std::string_view password);
-  Result<std::vector<Entry>> search(const Query& query);  // a Search
+  Result<std::vector<Entry>> search(const SearchRequest& query);  // a Search
   std::optional<CertificateInfo> certificate() const;     // nothing without TLS
 
  private:
   Connection(const Server& server, UniqueFd socket, const Timeouts& timeouts);
   static Result<std::unique_ptr<Connection>> connect(const Server& server, const Timeouts& timeouts);
-  Result<> start_tls(const Options& options, bool verify);
+  Result<> start_tls(const Options& options, bool verify_certificate);
   template <class Operation>
   int run_with_timeout(Operation operation);
-  std::string describe_result(int result) const;
-  std::optional<Error> connection_error(int result) const;
+  std::string describe_result(int result_code) const;
+  std::optional<Error> connection_error(int result_code) const;
 
   const Server server_;
   const Timeouts timeouts_;

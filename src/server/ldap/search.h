@@ -11,7 +11,7 @@
 
 namespace cc::ldap {
 
-struct Query {
+struct SearchRequest {
   std::string base_dn, filter;
   std::vector<std::string> attributes{};
   bool base_scope_only = false;  // instead of the whole tree below it
@@ -20,16 +20,16 @@ struct Query {
 
 struct Entry {
   std::string dn;
-  std::map<std::string, std::vector<std::string>, std::less<>> values{};  // by the names in Query::attributes
+  std::map<std::string, std::vector<std::string>, std::less<>> attributes{};  // by the names in SearchRequest::attributes
 
   // Empty if there is none.
   std::string first_value(std::string_view attribute) const {
-    const auto it = values.find(attribute);
-    return it == values.end() || it->second.empty() ? std::string() : it->second.front();
+    const auto it = attributes.find(attribute);
+    return it == attributes.end() || it->second.empty() ? std::string() : it->second.front();
   }
 };
 
 // Returns all entries that match, or an error: never a part of them.
-using SearchFunction = std::function<Result<std::vector<Entry>>(const Query&)>;
+using SearchFunction = std::function<Result<std::vector<Entry>>(const SearchRequest&)>;
 
 }  // namespace cc::ldap

@@ -32,13 +32,13 @@ Result<Server> parse_server(std::string_view url) {
   const auto is_host_char = [](char c) { return is_name_character(c) || c == '.' || c == '_' || c == ':'; };
   if (!parsed || parsed->host.empty() || parsed->port == 0 || !std::ranges::all_of(parsed->host, is_host_char))
     return fail(errors::LdapUrlInvalid{.url = url});
-  return Server{.host = parsed->host, .port = parsed->port, .ldaps = ldaps};
+  return Server{.host = parsed->host, .port = parsed->port, .use_ldaps = ldaps};
 }
 
 }  // namespace
 
 std::string Server::url() const {
-  return (ldaps ? "ldaps://" : "ldap://") + format_host_and_port(host, port);
+  return (use_ldaps ? "ldaps://" : "ldap://") + format_host_and_port(host, port);
 }
 
 Result<std::vector<Server>> parse_servers(std::string_view text) {

@@ -13,7 +13,7 @@ namespace cc::ldap {
 struct Server {
   std::string host;
   std::uint16_t port = 0;
-  bool ldaps = false;  // TLS from the first byte
+  bool use_ldaps = false;  // TLS from the first byte
   std::string url() const;
 };
 // "ldaps://dc1.example.com, ldap://dc2.example.com:3268". An empty text has none.

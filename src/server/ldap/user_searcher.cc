@@ -71,11 +71,11 @@ bool is_expired(const Entry& entry, Timestamp now) {
 
 }  // namespace
 
-bool is_ldap_account(std::string_view account) {
-  return account.starts_with(kAccountPrefix);
+bool is_ldap_account(std::string_view account_id) {
+  return account_id.starts_with(kAccountPrefix);
 }
 
-Query UserSearcher::make_user_query(const std::string& condition) const {
+SearchRequest UserSearcher::make_user_query(const std::string& condition) const {
   return {
       .base_dn = options_.base_dn,
       .filter = fmt::format("(&{}{})", options_.user_filter, condition),
@@ -111,9 +111,9 @@ Result<UserEntry> UserSearcher::find_by_name(std::string_view name) const {
   return user;
 }
 
-Result<std::map<std::string, UserEntry>> UserSearcher::find_by_account_ids(const std::vector<std::string>& accounts) const {
+Result<std::map<std::string, UserEntry>> UserSearcher::find_by_account_ids(const std::vector<std::string>& account_ids) const {
   std::vector<std::string> conditions;
-  for (const std::string& account : accounts) {
+  for (const std::string& account : account_ids) {
     if (const auto id = from_base64url(std::string_view(account).substr(kAccountPrefix.size())))
       conditions.push_back(equality_filter(options_.id_attribute, *id));
   }
@@ -127,7 +127,7 @@ Result<std::map<std::string, UserEntry>> UserSearcher::find_by_account_ids(const
   }
   if (!found.empty()) return found;
   // A service account that has lost its permissions gets an empty result, and no error.
-  Query any_user = make_user_query(fmt::format("({}=*)", options_.id_attribute));
+  SearchRequest any_user = make_user_query(fmt::format("({}=*)", options_.id_attribute));
   any_user.first_match_only = true;
   TRY(const std::vector<Entry> others, search_(any_user));
   if (others.empty()) return fail(errors::LdapShowsNoPeople{.base = options_.base_dn});
@@ -137,27 +137,27 @@ Result<std::map<std::string, UserEntry>> UserSearcher::find_by_account_ids(const
 Result<std::vector<Entry>> UserSearcher::find_groups(const std::vector<std::string>& conditions) const {
   std::vector<Entry> groups;
   for (const std::string& filter : build_or_filters(conditions)) {
-    TRY(const std::vector<Entry> entries, search_(Query{.base_dn = options_.group_base, .filter = filter}));
+    TRY(const std::vector<Entry> entries, search_(SearchRequest{.base_dn = options_.group_base, .filter = filter}));
     groups.insert(groups.end(), entries.begin(), entries.end());
   }
   return groups;
 }
 
 // Unlike memberOf, tokenGroups has nested groups and the primary group. So it is never empty.
-Result<std::vector<Entry>> UserSearcher::token_groups(const UserEntry& user) const {
+Result<std::vector<Entry>> UserSearcher::find_token_groups(const UserEntry& user) const {
   const std::string attribute = "tokenGroups";
-  const Query query{.base_dn = user.dn, .filter = "(objectClass=*)", .attributes = {attribute}, .base_scope_only = true};
+  const SearchRequest query{.base_dn = user.dn, .filter = "(objectClass=*)", .attributes = {attribute}, .base_scope_only = true};
   TRY(const std::vector<Entry> entries, search_(query));
   if (entries.empty() || entries.front().first_value(attribute).empty())
     return fail(errors::LdapAttributeMissing{.dn = user.dn, .attribute = attribute});
   std::vector<std::string> conditions;
-  for (const std::string& sid : entries.front().values.at(attribute))
+  for (const std::string& sid : entries.front().attributes.at(attribute))
     conditions.push_back(equality_filter("objectSid", sid));
   return find_groups(conditions);
 }
 
 // One search for each level, and not for each group.
-Result<std::vector<Entry>> UserSearcher::nested_groups(const UserEntry& user) const {
+Result<std::vector<Entry>> UserSearcher::find_nested_groups(const UserEntry& user) const {
   std::vector<Entry> groups;
   std::set<std::string> seen;
   std::vector<std::string> conditions{expand_filter(options_.group_filter, user.dn, user.name)};
@@ -174,7 +174,7 @@ Result<std::vector<Entry>> UserSearcher::nested_groups(const UserEntry& user) co
 }
 
 Result<std::vector<std::string>> UserSearcher::list_groups(const UserEntry& user) const {
-  TRY(const std::vector<Entry> entries, options_.group_filter.empty() ? token_groups(user) : nested_groups(user));
+  TRY(const std::vector<Entry> entries, options_.group_filter.empty() ? find_token_groups(user) : find_nested_groups(user));
   std::set<std::string> groups;
   for (const Entry& entry : entries) {
     if (const auto dn = normalize_dn(entry.dn)) groups.insert(*dn);

@@ -19,9 +19,9 @@ using Entries = std::vector<Entry>;
 
 Entry make_anna_entry(const std::string& attribute = "cn", const std::string& value = "Anna") {
   Entry entry{.dn = "uid=anna,dc=test"};
-  entry.values["entryUUID"] = {"id 1"};
-  entry.values["uid"] = {"anna"};
-  entry.values[attribute] = {value};
+  entry.attributes["entryUUID"] = {"id 1"};
+  entry.attributes["uid"] = {"anna"};
+  entry.attributes[attribute] = {value};
   return entry;
 }
 
@@ -29,7 +29,7 @@ class UserSearcherTest : public testing::Test {
  protected:
   // Each search gets the next answer, or no entries.
   UserSearcher people() {
-    const auto search = [this](const Query& query) -> Result<Entries> {
+    const auto search = [this](const SearchRequest& query) -> Result<Entries> {
       filters.push_back(query.filter);
       if (responses.empty()) return Entries();
       Result<Entries> response = std::move(responses.front());

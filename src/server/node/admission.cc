@@ -26,7 +26,7 @@ constexpr std::chrono::seconds kAdmissionTimeout{5};
 bool can_admit(const consensus::Status& status) {
   const auto self = std::ranges::find(status.members, status.node_id, &consensus::Status::MemberStatus::id);
   return service::accepts_writes(status) && self != status.members.end() &&
-         self->membership == consensus::Membership::voter;
+         self->type == consensus::MemberType::voter;
 }
 
 Result<> admit_node(const AdmissionRules& rules, const consensus::Status::JoinRequest& request, consensus::Log& log,
@@ -42,7 +42,7 @@ Result<> admit_node(const AdmissionRules& rules, const consensus::Status::JoinRe
 Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& rules, const consensus::Status::JoinRequest& request,
                                 std::size_t member_count) {
   using Kind = consensus::MembershipChange::Kind;
-  const bool is_voter = request.membership == consensus::Membership::voter;
+  const bool is_voter = request.member_type == consensus::MemberType::voter;
   if (!matches_node_pattern(is_voter ? rules.voter_patterns : rules.observer_patterns, request.id)) {
     return fail(errors::NodeNotAdmitted{.setting = is_voter ? "raft.admit_voters" : "raft.admit_observers",
                                         .node = request.id.text()});
@@ -51,7 +51,7 @@ Result<consensus::MembershipChange> evaluate_join_request(const AdmissionRules& 
   TRYV(validate_host_port(request.address));
   if (member_count >= kMaxAdmittedMembers) return fail(errors::TooManyMembersToAdmit{.max = kMaxAdmittedMembers});
   return consensus::MembershipChange{
-      .kind = is_voter ? Kind::add_voter : Kind::add_observer, .node = request.id, .address = request.address};
+      .kind = is_voter ? Kind::add_voter : Kind::add_observer, .node_id = request.id, .address = request.address};
 }
 
 void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, service::AuditWriter& audit, const Clock& clock,
@@ -65,7 +65,7 @@ void run_admission_loop(const AdmissionRules& rules, consensus::Log& log, servic
     });
     if (!can_admit(status)) continue;
     for (const auto& request : status.join_requests) {
-      const std::string_view membership = to_string(request.membership);
+      const std::string_view membership = to_string(request.member_type);
       const Result<> added = admit_node(rules, request, log, stop);
       if (added) {
         kLog.info("added a node that asked for it", {{"node", request.id.text()}, {"as", membership}});

@@ -45,11 +45,11 @@ void AuditFileWriter::run(const std::stop_token& stop) {
   const std::string position = read_file(position_file_).value_or("");
   if (const auto fields = split(trim(position), ' '); fields.size() == 2) {
     cluster_id_ = fields[0];
-    last_id_ = parse_uint(fields[1], "id").value_or(0);
+    last_written_id_ = parse_uint(fields[1], "id").value_or(0);
   }
   for (bool is_last = false; !is_last;) {
     is_last = stop.stop_requested();
-    const std::uint64_t seen_count = commit_notifier_.count();
+    const std::uint64_t seen_count = commit_notifier_.notification_count();
     const Result<bool> has_more = write_next_batch();
     const bool failed_before = failing_.exchange(!has_more);
     if (!has_more) {
@@ -65,22 +65,22 @@ void AuditFileWriter::run(const std::stop_token& stop) {
 // Returns whether there are more records.
 Result<bool> AuditFileWriter::write_next_batch() {
   constexpr std::uint64_t kAfterAllReleases = std::numeric_limits<std::int64_t>::max();
-  TRY(state::FeedBatch batch, feed_.read({.release_id = kAfterAllReleases, .audit_id = last_id_}, {}, {}));
+  TRY(state::FeedBatch batch, feed_.read_batch({.release_id = kAfterAllReleases, .audit_id = last_written_id_}, {}, {}));
   if (batch.cluster_id.empty()) return false;
   if (batch.cluster_id != cluster_id_) {
     cluster_id_ = batch.cluster_id;
-    last_id_ = 0;
+    last_written_id_ = 0;
     return true;
   }
-  if (batch.audits.empty()) return false;
+  if (batch.audit_records.empty()) return false;
   std::string lines;
-  for (AuditRecord& record : batch.audits) {
+  for (AuditRecord& record : batch.audit_records) {
     service::remove_checksums(record);  // the config may become secret, and a line cannot be taken back
     lines += boost::json::serialize(contract::to_json(record)) + "\n";
   }
   TRYV(append_audit_lines(file_, lines));
-  last_id_ = batch.end_position.audit_id;
-  TRYV(write_file(position_file_, fmt::format("{} {}\n", cluster_id_, last_id_), 0600));
+  last_written_id_ = batch.end_position.audit_id;
+  TRYV(write_file(position_file_, fmt::format("{} {}\n", cluster_id_, last_written_id_), 0600));
   return !batch.is_caught_up();
 }
 

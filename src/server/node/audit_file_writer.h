@@ -33,8 +33,8 @@ class AuditFileWriter {
   const Path position_file_;
   const state::ChangeFeed feed_;
   EventNotifier& commit_notifier_;
-  std::string cluster_id_;  // to which `last_id_` belongs
-  std::uint64_t last_id_ = 0;
+  std::string cluster_id_;  // to which `last_written_id_` belongs
+  std::uint64_t last_written_id_ = 0;
   std::atomic<bool> failing_ = false;
   std::jthread thread_;
 };

@@ -69,7 +69,7 @@ struct ControlContext {
   consensus::Log& log;
   const StateMachine& state_machine;
   const Clock& clock;
-  const HealthCheck& check_health;
+  const HealthCheckHandler& check_health;
   uid_t peer_uid;
 };
 
@@ -104,7 +104,7 @@ Result<> handle_control_request(const ControlContext& context, std::string_view 
 
 Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir, consensus::Log& log,
                                                            const StateMachine& state_machine, const Clock& clock,
-                                                           HealthCheck check_health) {
+                                                           HealthCheckHandler check_health) {
   const UniqueFd directory(::open(data_dir.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (directory.get() < 0) return socket_error(errors::ControlSocketOpen{}, data_dir);
   // A killed node may have left its socket.
@@ -120,10 +120,10 @@ Result<std::unique_ptr<ControlSocket>> ControlSocket::open(const Path& data_dir,
       new ControlSocket(socket.release(), data_dir / kSocketName, log, state_machine, clock, std::move(check_health)));
 }
 
-ControlSocket::ControlSocket(int socket, Path file, consensus::Log& log, const StateMachine& state_machine,
-                             const Clock& clock, HealthCheck check_health)
-    : socket_(socket),
-      file_(std::move(file)),
+ControlSocket::ControlSocket(int socket_fd, Path socket_path, consensus::Log& log, const StateMachine& state_machine,
+                             const Clock& clock, HealthCheckHandler check_health)
+    : socket_fd_(socket_fd),
+      socket_path_(std::move(socket_path)),
       log_(log),
       state_machine_(state_machine),
       clock_(clock),
@@ -132,16 +132,16 @@ ControlSocket::ControlSocket(int socket, Path file, consensus::Log& log, const S
 
 ControlSocket::~ControlSocket() {
   thread_.request_stop();
-  ::shutdown(socket_, SHUT_RDWR);  // ends accept()
+  ::shutdown(socket_fd_, SHUT_RDWR);  // ends accept()
   thread_.join();
-  ::close(socket_);
+  ::close(socket_fd_);
   std::error_code ignored;
-  std::filesystem::remove(file_, ignored);
+  std::filesystem::remove(socket_path_, ignored);
 }
 
 void ControlSocket::run(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    const UniqueFd connection(::accept4(socket_, nullptr, nullptr, SOCK_CLOEXEC));
+    const UniqueFd connection(::accept4(socket_fd_, nullptr, nullptr, SOCK_CLOEXEC));
     if (connection.get() < 0) {
       if (errno == EINTR || errno == ECONNABORTED) continue;
       return;

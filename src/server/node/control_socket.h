@@ -26,29 +26,29 @@ struct ResetPasswordRequest {
 };
 
 enum class HealthProbe : char { liveness = 'a', read_readiness = 'r', write_readiness = 'c' };
-using HealthCheck = std::function<Result<>(HealthProbe)>;  // may block
+using HealthCheckHandler = std::function<Result<>(HealthProbe)>;  // may block
 
 class ControlSocket {
  public:
   // Serves requests on its own thread until it is destroyed.
   static Result<std::unique_ptr<ControlSocket>> open(const Path& data_dir, consensus::Log& log,
                                                      const StateMachine& state_machine, const Clock& clock,
-                                                     HealthCheck check_health);
+                                                     HealthCheckHandler check_health);
   ~ControlSocket();
   ControlSocket(const ControlSocket&) = delete;
   ControlSocket& operator=(const ControlSocket&) = delete;
 
  private:
-  ControlSocket(int socket, Path file, consensus::Log& log, const StateMachine& state_machine, const Clock& clock,
-                HealthCheck check_health);
+  ControlSocket(int socket_fd, Path socket_path, consensus::Log& log, const StateMachine& state_machine, const Clock& clock,
+                HealthCheckHandler check_health);
   void run(const std::stop_token& stop);
 
-  const int socket_;
-  const Path file_;
+  const int socket_fd_;
+  const Path socket_path_;
   consensus::Log& log_;
   const StateMachine& state_machine_;
   const Clock& clock_;
-  const HealthCheck check_health_;
+  const HealthCheckHandler check_health_;
   std::jthread thread_;
 };
 

@@ -40,7 +40,7 @@ bool adjust_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes) {
   return false;
 }
 
-bool release_deletion_reserve(const Path& data_dir) {
+bool free_disk_reserve_for_deletes(const Path& data_dir) {
   std::error_code error;
   return std::filesystem::remove(deletion_reserve_path(data_dir), error);
 }

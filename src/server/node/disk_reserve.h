@@ -14,6 +14,6 @@ namespace cc::node {
 bool adjust_disk_reserve(const Path& data_dir, std::uint64_t min_free_bytes);
 
 // Call it while the node runs. Returns whether there was still a file to delete.
-bool release_deletion_reserve(const Path& data_dir);
+bool free_disk_reserve_for_deletes(const Path& data_dir);
 
 }  // namespace cc::node

@@ -30,28 +30,28 @@ DistributedLimits::DistributedLimits(const redis::ConnectOptions& redis, const S
       on_revoked_(std::move(on_revoked)),
       clock_(clock),
       counters_(redis, {settings.cache.key_prefix},
-                {{.name = kRevoked, .ttl = settings.security.jwt_expiration},
-                 {.name = kLocked, .ttl = settings.security.login_lock}},
-                {.before_sync = [this] { sync_request_counts(); },
-                 .on_notice = [this](const redis::Notice& notice) { on_notice(notice); }},
+                {{.name = kRevoked, .max_ttl = settings.security.jwt_expiration},
+                 {.name = kLocked, .max_ttl = settings.security.login_lock}},
+                {.on_before_sync = [this] { sync_request_counts(); },
+                 .on_notice = [this](const redis::Notice& notice) { on_redis_notice(notice); }},
                 clock) {
   lockout_.set_listener(
       {.on_failure = [this](const std::string& subject, milliseconds ttl, bool fixed_window) { on_login_failed(subject, ttl, fixed_window); },
        .on_reset = [this](const std::string& subject) { counters_.reset(failure_counter_key(subject)); },
        .on_lock =
            [this](const std::string& subject, milliseconds remaining) {
-             counters_.broadcast({.list = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
+             counters_.broadcast({.list_name = kLocked, .subject = subject, .expires_at = clock_.wall_time() + remaining});
            }});
 }
 
 void DistributedLimits::broadcast_revocations(const identity::RevokedTokens& revoked) {
   for (const auto& [token, expires] : revoked)
-    counters_.broadcast({.list = kRevoked, .subject = token, .expires_at = expires});
+    counters_.broadcast({.list_name = kRevoked, .subject = token, .expires_at = expires});
 }
 
 void DistributedLimits::on_login_failed(const std::string& subject, milliseconds ttl, bool fixed_window) {
   counters_.increment(failure_counter_key(subject), 1, ttl, fixed_window,
-                  [this, subject](std::uint64_t total) { lockout_.set_failures(subject, total); });
+                  [this, subject](std::uint64_t total) { lockout_.set_failure_count(subject, total); });
 }
 
 void DistributedLimits::sync_request_counts() {
@@ -59,23 +59,23 @@ void DistributedLimits::sync_request_counts() {
   std::erase_if(last_samples_, [now = clock_.now()](const auto& entry) { return now - entry.second.sampled_at > kRequestCounterTtl; });
 }
 
-void DistributedLimits::sync_request_count(const std::string& name, service::RateLimiter& limiter) {
+void DistributedLimits::sync_request_count(const std::string& limiter_name, service::RateLimiter& limiter) {
   const std::uint64_t admitted = limiter.take_admitted_count();
   if (admitted == 0) return;
-  counters_.increment("requests:" + sha256_hex(name), admitted, kRequestCounterTtl, false,
-                  [this, name, admitted](std::uint64_t total) {
+  counters_.increment("requests:" + sha256_hex(limiter_name), admitted, kRequestCounterTtl, false,
+                  [this, limiter_name, admitted](std::uint64_t total) {
                     const SteadyTime now = clock_.now();
-                    const auto [it, is_new] = last_samples_.try_emplace(name, CounterSample{.total = total, .sampled_at = now});
+                    const auto [it, is_new] = last_samples_.try_emplace(limiter_name, CounterSample{.total = total, .sampled_at = now});
                     const CounterSample before = std::exchange(it->second, {.total = total, .sampled_at = now});
                     if (is_new || total < before.total + admitted) return;
-                    rate_limiters_.add_remote_requests(name, total - before.total - admitted, before.sampled_at);
+                    rate_limiters_.add_remote_requests(limiter_name, total - before.total - admitted, before.sampled_at);
                   });
 }
 
-void DistributedLimits::on_notice(const redis::Notice& notice) {
+void DistributedLimits::on_redis_notice(const redis::Notice& notice) {
   const auto remaining = notice.expires_at - clock_.wall_time();
   if (remaining <= 0ms) return;
-  if (notice.list == kRevoked) return on_revoked_({{notice.subject, notice.expires_at}});
+  if (notice.list_name == kRevoked) return on_revoked_({{notice.subject, notice.expires_at}});
   lockout_.apply_remote_lock(notice.subject, remaining);
 }
 

@@ -28,8 +28,8 @@ class DistributedLimits {
  private:
   void on_login_failed(const std::string& subject, std::chrono::milliseconds ttl, bool fixed_window);
   void sync_request_counts();
-  void sync_request_count(const std::string& name, service::RateLimiter& limiter);
-  void on_notice(const redis::Notice& notice);
+  void sync_request_count(const std::string& limiter_name, service::RateLimiter& limiter);
+  void on_redis_notice(const redis::Notice& notice);
 
   identity::Lockout& lockout_;
   service::RateLimiterRegistry& rate_limiters_;

@@ -20,13 +20,13 @@ bool catch_up(consensus::Log& log) {
 
 }  // namespace
 
-Result<std::optional<redis::ConnectOptions>> parse_redis_servers(const Settings& settings) {
+Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& settings) {
   const auto& cache = settings.cache;
   const bool uses_sentinels = !trim(cache.sentinels).empty();
   if (cache.host.empty() && !uses_sentinels) return std::nullopt;
   redis::ConnectOptions servers{.address = {.host = cache.host, .port = cache.port},
                          .sentinels = {},
-                         .sentinel_primary = cache.sentinel_primary,
+                         .sentinel_primary_name = cache.sentinel_primary,
                          .password = cache.password,
                          .sentinel_password = cache.sentinel_password,
                          .tls = {.enabled = cache.tls_enabled,
@@ -45,8 +45,8 @@ Result<std::optional<redis::ConnectOptions>> parse_redis_servers(const Settings&
 std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,
                                            const Path& state_file, EventNotifier& commit_notifier, consensus::Log& log,
                                            const Clock& clock) {
-  const redis::EdgeCopyWriter::Source source{
-      .state_file = state_file, .commit_notifier = commit_notifier, .catch_up = [&log] { return catch_up(log); }};
+  const redis::EdgeCopyWriter::StateSource source{
+      .state_file = state_file, .commit_notifier = commit_notifier, .wait_until_caught_up = [&log] { return catch_up(log); }};
   return std::make_unique<redis::EdgeCopy>(redis, settings.cache.key_prefix, source, clock);
 }
 

@@ -16,7 +16,7 @@ namespace cc::node {
 
 // The address of Redis in the settings; nothing if none is configured. invalid_argument if a Sentinel is not
 // host:port.
-Result<std::optional<redis::ConnectOptions>> parse_redis_servers(const Settings& settings);
+Result<std::optional<redis::ConnectOptions>> make_redis_options(const Settings& settings);
 
 // Arguments passed by reference must outlive the result.
 std::unique_ptr<redis::EdgeCopy> make_edge_copy(const redis::ConnectOptions& redis, const Settings& settings,

@@ -18,7 +18,7 @@ using testing::SizeIs;
 class IdentityUpdateTest : public StateMachineFixture {
  protected:
   IdentityUpdateTest() {
-    deliver({commands_.initialize()});
+    deliver({commands_.initialize_cluster()});
     EXPECT_TRUE(state_machine_.start_serving([this](StateUpdatePtr message, std::move_only_function<void()> on_done) {
       last_ = std::move(message);
       if (on_done) on_done();
@@ -27,13 +27,13 @@ class IdentityUpdateTest : public StateMachineFixture {
 
   log::Command put_user(const std::string& name) { return commands_.put_user(name); }
   log::Command put_application(const std::string& name, const std::string& team) {
-    log::Command command = commands_.make();
+    log::Command command = commands_.make_command();
     command.mutable_put_application()->set_name(name);
     command.mutable_put_application()->set_team(team);
     return command;
   }
   log::Command revoke_token(const std::string& id) {
-    log::Command command = commands_.make();
+    log::Command command = commands_.make_command();
     command.mutable_revoke_token()->set_token_id(id);
     command.mutable_revoke_token()->set_user("admin");
     command.mutable_revoke_token()->set_expires_ms(state::kStartTimeMs + 3'600'000);
@@ -78,7 +78,7 @@ std::string access_summary(const identity::UserDirectory& directory) {
                         directory.make_caller(user).grants.size());
   }
   for (const AccessKey& key : directory.access_keys()) {
-    const identity::Credential credential{.token = {}, .key_hash = key.secret_hash};
+    const identity::Credential credential{.token_claims = {}, .access_key_hash = key.secret_hash};
     text += fmt::format("{} {} {}\n", key.id, key.paused, directory.resolve_caller(credential, "10.0.0.1", Timestamp{}).has_value());
   }
   for (const std::string application : {"app0", "app1", "app2"}) {
@@ -95,7 +95,7 @@ TEST_F(IdentityUpdateTest, HaveTheDirectoryThatAFullLoadGives) {
   const auto random_command = [&] {
     const std::string user = fmt::format("user{}", random() % 3), application = fmt::format("app{}", random() % 3),
                       key = fmt::format("ck_{}", random() % 60);
-    log::Command command = commands_.make();
+    log::Command command = commands_.make_command();
     switch (random() % 12) {
       case 0:
       case 1:

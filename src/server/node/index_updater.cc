@@ -22,7 +22,7 @@ constexpr double kRebuildPauseFactor = 1;
 
 }  // namespace
 
-void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& lag,
+void run_index_updater(const Settings& settings, EventNotifier& commit_notifier, std::atomic<std::uint64_t>& index_lag,
                   const std::stop_token& stop) {
   using std::chrono::steady_clock;
   using Seconds = std::chrono::duration<double>;
@@ -31,7 +31,7 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
   steady_clock::time_point revision_at = steady_clock::now();
   bool has_failed = false;
   const auto back_off = [&] {
-    lag = writer.lag().value_or(std::max<std::uint64_t>(lag, 1));
+    index_lag = writer.count_pending_entries().value_or(std::max<std::uint64_t>(index_lag, 1));
     interruptible_sleep(kIndexRetryDelay, stop);
   };
   while (!stop.stop_requested()) {
@@ -40,9 +40,9 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
       back_off();
       continue;
     }
-    const std::uint64_t seen_count = commit_notifier.count();
+    const std::uint64_t seen_count = commit_notifier.notification_count();
     const steady_clock::time_point started_at = steady_clock::now();
-    const auto progress = writer.step();
+    const auto progress = writer.index_next_batch();
     if (!progress) {
       if (!std::exchange(has_failed, true))
         kLog.warn("cannot update the search index; searches may be slow; retrying", {{"reason", progress.error()}});
@@ -50,15 +50,15 @@ void run_index_updater(const Settings& settings, EventNotifier& commit_notifier,
       continue;
     }
     has_failed = false;
-    lag = progress->lag;
+    index_lag = progress->pending_entry_count;
     const steady_clock::time_point now = steady_clock::now();
     const std::uint64_t commits = revision == 0 ? 0 : progress->revision - std::min(progress->revision, revision);
     const double rate = static_cast<double>(commits) / Seconds(now - std::exchange(revision_at, now)).count();
     revision = progress->revision;
-    const double pause_factor = rate / kHalfDutyCommitRate + (progress->lag == 0 ? kRebuildPauseFactor : 0);
+    const double pause_factor = rate / kHalfDutyCommitRate + (progress->pending_entry_count == 0 ? kRebuildPauseFactor : 0);
     const Seconds pause = std::min<Seconds>(Seconds(now - started_at) * pause_factor, kMaxIndexPause);
     interruptible_sleep(std::chrono::duration_cast<std::chrono::milliseconds>(pause), stop);
-    if (progress->lag != 0 || progress->is_rebuilding) continue;
+    if (progress->pending_entry_count != 0 || progress->is_rebuilding) continue;
     commit_notifier.wait(seen_count, std::chrono::minutes(1), stop);
     interruptible_sleep(kIndexBatchDelay, stop);
   }

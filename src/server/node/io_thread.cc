@@ -36,7 +36,7 @@
 
 namespace cc::node {
 
-identity::AuthPolicy make_identity_policy(const Settings& settings) {
+identity::AuthPolicy make_auth_policy(const Settings& settings) {
   return {.token_public_keys = token_keys(settings),
           .token_lifetime = settings.security.jwt_expiration,
           .allow_anonymous_read = settings.security.anonymous_read,
@@ -56,7 +56,7 @@ Result<std::function<bool(std::string_view)>> make_proxy_matcher(const Settings&
 bool is_enabled(const api::Protocol& protocol, const Settings& settings) {
   const std::string name = "protocols." + std::string(protocol.name);
   return std::ranges::any_of(all_settings(),
-                             [&](const Setting& setting) { return setting.name == name && setting.get(settings) == "true"; });
+                             [&](const SettingDescriptor& setting) { return setting.name == name && setting.get(settings) == "true"; });
 }
 
 }  // namespace
@@ -69,7 +69,7 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
                 .previous_jwt_secret = dependencies.settings.security.previous_jwt_secret,
                 .encryption_key = dependencies.settings.security.encryption_key,
                 .request_timeout = dependencies.settings.server.timeout,
-                .jwt_expiration = dependencies.settings.security.jwt_expiration,
+                .token_lifetime = dependencies.settings.security.jwt_expiration,
                 .node_version = CC_VERSION,
                 .has_ldap = !dependencies.settings.ldap.servers.empty(),
                 .allow_local_passwords = dependencies.settings.security.local_passwords,
@@ -87,24 +87,24 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
                 .edge_copy = dependencies.edge_copy,
                 .instances = &dependencies.instances,
                 .recent_metrics = &dependencies.recent_metrics,
-                .backups = &dependencies.backups,
-                .notifications = &dependencies.notifications,
+                .backups = &dependencies.backup_catalog,
+                .notification_options = &dependencies.notification_options,
                 .has_retired_keys = dependencies.has_retired_keys,
                 .ldap = dependencies.ldap,
                 .ldap_login_queue = dependencies.ldap_login_queue},
                io_,
                view_,
-               service::make_user_directory({}, make_identity_policy(dependencies.settings))} {
+               service::make_user_directory({}, make_auth_policy(dependencies.settings))} {
   for (const std::string& secret : {dependencies.settings.raft.secret, dependencies.settings.raft.previous_secret}) {
     if (!secret.empty()) services_.node_public_keys.push_back(derive_public_key(secret));
   }
-  services_.flat_cache = service::FlatConfigCache(per_thread_cache_bytes(service::FlatConfigCache::kMaxBytes));
+  services_.flat_config_cache = service::FlatConfigCache(per_thread_cache_bytes(service::FlatConfigCache::kDefaultMaxBytes));
   if (dependencies.settings.limits.requests_per_user != 0 || dependencies.settings.limits.requests_per_address != 0)
     services_.sessions.set_rate_limiters(dependencies.rate_limiters);
   services_.sessions.set_key_usage_tracker(dependencies.key_usage);
   api::native::add_all_routes(router_, services_);
   api::probe::add_routes(router_, services_);
-  api::probe::add_proxy_probe(router_, services_, dependencies.health_checkers,
+  api::probe::add_proxy_probe(router_, services_, dependencies.health_check_tracker,
                               {.max_body_bytes = dependencies.settings.server.max_body,
                                .max_wait = dependencies.settings.server.max_wait,
                                .serves_nacos = dependencies.settings.protocols.nacos});
@@ -116,7 +116,7 @@ IoThread::IoThread(const IoThreadDependencies& dependencies)
   using api::console::Bundle;
   api::console::add_routes(router_, api::console::embedded_files(Bundle::console));
   api::console::add_documentation_routes(router_, api::console::embedded_files(Bundle::documentation));
-  add_not_ready_routes(not_ready_router_, dependencies.not_ready_reason);
+  add_not_ready_routes(not_ready_router_, dependencies.get_not_ready_reason);
 }
 
 std::vector<http::Server*> IoThread::api_servers() const {
@@ -138,56 +138,56 @@ void IoThread::join() {
 }
 
 void IoThread::record_health_check(const http::Request& request) const {
-  dependencies_.health_checkers.record(request, dependencies_.clock.now());
+  dependencies_.health_check_tracker.record(request, dependencies_.clock.now());
 }
 
 Result<> IoThread::admit_request(const http::Request& request) {
-  if (!serving_) return fail(not_ready_error(dependencies_.not_ready_reason()));
+  if (!serving_) return fail(not_ready_error(dependencies_.get_not_ready_reason()));
   Result<> admitted = api::admit_large_body(services_, request);
   if (admitted) return admitted;
   return fail(service::mask_stale_auth_error(services_, std::move(admitted).error()));
 }
 
-Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting,
+Result<std::unique_ptr<http::Server>> IoThread::create_api_server(std::uint16_t port, std::string_view port_setting_name,
                                                                   bool should_listen) {
   const Settings& settings = dependencies_.settings;
   TRY(auto trusts_proxy, make_proxy_matcher(settings));
   // The separate port of a protocol has another URL.
-  TRY(http::ExternalUrl url, http::parse_external_url(port_setting == "server.port" ? settings.server.url : ""));
+  TRY(http::ExternalUrl url, http::parse_external_url(port_setting_name == "server.port" ? settings.server.url : ""));
   http::Server::Options options{
       .host = settings.server.host,
       .port = port,
-      .port_setting_name = port_setting,
+      .port_setting_name = port_setting_name,
       .limits = {.max_body_bytes = settings.server.max_body,
                  .header_timeout = settings.server.header_timeout,
                  .body_timeout = settings.server.timeout,
                  .write_timeout = settings.server.timeout,
                  .idle_timeout = settings.server.idle_timeout,
-                 .max_wait = settings.server.max_wait},
-      .compress = true,
-      .compress_content = [this](
+                 .max_long_poll_timeout = settings.server.max_wait},
+      .compression_enabled = true,
+      .release_compressor = [this](
                               const http::Request& request,
-                              http::Response& response) { return api::compress_content(services_, request, response); },
-      .guard_secrets = [this](const http::Request& request,
+                              http::Response& response) { return api::compress_response(services_, request, response); },
+      .secret_guard = [this](const http::Request& request,
                               http::Response& response) { return api::guard_secrets(services_, request, response); },
       .tls = dependencies_.tls,
       .admit_large_body = [this](const http::Request& request) { return admit_request(request); },
       .on_response =
           [this, should_listen](std::string_view route, http::Method method, unsigned status,
                           std::optional<std::chrono::nanoseconds> elapsed) {
-            request_counts_.record(route, http::to_string(method), status, elapsed);
+            request_stats_.record(route, http::to_string(method), status, elapsed);
             const SteadyTime now = dependencies_.clock.now();
             if (elapsed) preemption_policy_.record_request(now, *elapsed);
             if (should_listen) preemption_policy_.apply(now);
           },
       .on_error_response = [this](http::Response& response) { api::mark_rejection_if_stale(services_, response); },
-      .probe_paths = {"/livez", "/readyz", "/healthz"},
+      .health_probe_paths = {"/livez", "/readyz", "/healthz"},
       .is_trusted_proxy = std::move(trusts_proxy),
       .external_url = std::move(url),
-      .on_probe = std::bind_front(&IoThread::record_health_check, this)};
+      .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   if (!should_listen)
-    return http::Server::create_background(io_, std::move(options), not_ready_router_, dependencies_.usage, dependencies_.clock);
-  return http::Server::listen(io_, std::move(options), not_ready_router_, dependencies_.usage, dependencies_.clock);
+    return http::Server::create_background_server(io_, std::move(options), not_ready_router_, dependencies_.resource_usage, dependencies_.clock);
+  return http::Server::listen(io_, std::move(options), not_ready_router_, dependencies_.resource_usage, dependencies_.clock);
 }
 
 Result<> IoThread::create_api_servers(std::optional<std::uint16_t> port) {
@@ -221,7 +221,7 @@ Result<> IoThread::init_as_background(unsigned io_thread_count) {
   return create_api_servers(std::nullopt);
 }
 
-Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting) {
+Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_view port_setting_name) {
   const Settings& settings = dependencies_.settings;
   TRY(auto trusts_proxy, make_proxy_matcher(settings));
   nacos_clients_.emplace(services_, std::make_shared<const api::nacos::NameMapping>(services_));
@@ -229,14 +229,14 @@ Result<std::uint16_t> IoThread::listen_nacos(std::uint16_t port, std::string_vie
       grpc::Server::listen(io_,
                            {.host = settings.server.host,
                             .port = port,
-                            .port_setting_name = port_setting,
+                            .port_setting_name = port_setting_name,
                             .unary_methods = {"/Request/request"},
                             .streaming_methods = {"/BiRequestStream/requestBiStream"},
                             .limits = {.receive_timeout = settings.server.timeout, .write_timeout = settings.server.timeout},
                             .tls = dependencies_.tls,
                             .is_trusted_proxy = std::move(trusts_proxy),
-                            .make_service = [this](grpc::Peer& peer) { return nacos_clients_->connect(peer); }},
-                           dependencies_.usage, dependencies_.clock));
+                            .make_service = [this](grpc::Peer& peer) { return nacos_clients_->accept_client(peer); }},
+                           dependencies_.resource_usage, dependencies_.clock));
   return nacos_server_->port();
 }
 
@@ -248,26 +248,26 @@ void IoThread::add_metrics_probe_route(const std::string& path) {
 }
 
 Result<std::uint16_t> IoThread::listen_metrics(const std::function<void(http::Router&)>& add_routes,
-                                               http::ResourceUsage& usage, IoThread& background_thread) {
+                                               http::ResourceUsage& resource_usage, IoThread& background_thread) {
   const auto& monitoring = dependencies_.settings.monitoring;
   const http::Server::Options options{.host = monitoring.host.empty() ? dependencies_.settings.server.host : monitoring.host,
                                       .port = monitoring.prometheus_port,
                                       .port_setting_name = "monitoring.prometheus_port",
                                       .limits = {},
-                                      .compress = true,
+                                      .compression_enabled = true,
                                       .tls = monitoring.tls ? dependencies_.tls : nullptr,
                                       .admit_large_body = {},
                                       .on_response = {},
-                                      .probe_paths = {"/livez", "/readyz"},
-                                      .on_probe = std::bind_front(&IoThread::record_health_check, this)};
+                                      .health_probe_paths = {"/livez", "/readyz"},
+                                      .on_health_probe = std::bind_front(&IoThread::record_health_check, this)};
   for (IoThread* const thread : {this, &background_thread}) {
     add_routes(thread->metrics_router_);
-    for (const std::string& path : options.probe_paths)
+    for (const std::string& path : options.health_probe_paths)
       thread->add_metrics_probe_route(path);
   }
-  TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, usage, dependencies_.clock));
+  TRY(metrics_server_, http::Server::listen(io_, options, metrics_router_, resource_usage, dependencies_.clock));
   background_thread.metrics_server_ =
-      http::Server::create_background(background_thread.io_, options, background_thread.metrics_router_, usage, dependencies_.clock);
+      http::Server::create_background_server(background_thread.io_, options, background_thread.metrics_router_, resource_usage, dependencies_.clock);
   metrics_server_->set_background_servers(*background_thread.metrics_server_, *background_thread.metrics_server_);
   return metrics_server_->port();
 }
@@ -278,7 +278,7 @@ Result<> IoThread::check_health(HealthProbe probe) {
   auto future = promise->get_future();
   asio::post(io_, [this, probe, promise] {
     if (probe == HealthProbe::liveness) return promise->set_value({});
-    if (!serving_) return promise->set_value(fail(not_ready_error(dependencies_.not_ready_reason())));
+    if (!serving_) return promise->set_value(fail(not_ready_error(dependencies_.get_not_ready_reason())));
     const auto reason = service::not_ready_reason(services_, probe == HealthProbe::write_readiness);
     promise->set_value(reason ? Result<>(fail(Code::unavailable, *reason)) : Result<>());
   });
@@ -306,16 +306,16 @@ void IoThread::post_forwarded_request(const NodeId& observer, std::string reques
   asio::post(io_, [this, from = observer.text(), request = std::move(request), respond = std::move(respond)]() mutable {
     constexpr std::size_t kMaxTasks = 16'384;
     if (!serving_ || shutdown_tasks_ || (tasks_ && tasks_->size() >= kMaxTasks))
-      return respond(fail(errors::NodeNotReady{}, std::string(consensus::kNotAppliedDetails)));
-    spawn_task("request of an observer", handle_forwarded(std::move(from), std::move(request), std::move(respond)));
+      return respond(fail(errors::NodeNotReady{}, std::string(consensus::kNotAppliedErrorDetails)));
+    spawn_task("request of an observer", handle_forwarded_request(std::move(from), std::move(request), std::move(respond)));
   });
 }
 
-Task<> IoThread::handle_forwarded(std::string observer, std::string request, consensus::Log::ResponseCallback respond) {
+Task<> IoThread::handle_forwarded_request(std::string observer, std::string request, consensus::Log::ResponseCallback respond) {
   const Settings& settings = dependencies_.settings;
-  api::VoterRoutes routes{.router = router_,
+  api::ForwardedRequestOptions routes{.router = router_,
                           .grpc_handler = nullptr,
-                          .usage = dependencies_.usage,
+                          .resource_usage = dependencies_.resource_usage,
                           .max_body_bytes = settings.server.max_body,
                           .deny_cluster_admin = !settings.raft.tls_certificate_file.empty()};
   if (settings.protocols.nacos) {
@@ -330,14 +330,14 @@ Task<> IoThread::handle_forwarded(std::string observer, std::string request, con
   }
 }
 
-void IoThread::check_gray_step(std::string address, std::string name, std::function<void(Result<Revision>)> on_done) {
-  asio::post(io_, [this, address = std::move(address), name = std::move(name), on_done = std::move(on_done)] {
+void IoThread::check_gray_step(std::string address, std::string gray_release_name, std::function<void(Result<Revision>)> on_done) {
+  asio::post(io_, [this, address = std::move(address), gray_release_name = std::move(gray_release_name), on_done = std::move(on_done)] {
     if (!serving_ || shutdown_tasks_) return on_done(fail(errors::NodeNotReady{}));
     const auto task = [](service::ServiceContext& services, std::string config, std::string gray,
                          std::function<void(Result<Revision>)> done) -> Task<> {
       done(co_await service::check_gray_step(services, config, gray));
     };
-    spawn_task("step of a gray release", task(services_, address, name, on_done));
+    spawn_task("step of a gray release", task(services_, address, gray_release_name, on_done));
   });
 }
 
@@ -369,25 +369,25 @@ void IoThread::start() {
   });
 }
 
-void IoThread::post_update(StateUpdatePtr update, std::function<void()> on_handled) {
+void IoThread::post_state_update(StateUpdatePtr update, std::function<void()> on_handled) {
   asio::post(io_, [this, update = std::move(update), on_handled = std::move(on_handled), committed_at = dependencies_.clock.now()] {
-    apply_update(*update, committed_at);
+    apply_state_update(*update, committed_at);
     if (on_handled) on_handled();
   });
 }
 
-void IoThread::apply_update(const StateUpdate& update, SteadyTime committed_at) {
+void IoThread::apply_state_update(const StateUpdate& update, SteadyTime committed_at) {
   const std::size_t waiting = view_.waiter_count();
   services_.command_version = update.command_version;
-  if (update.timeline) services_.timeline = *update.timeline;
+  if (update.timeline_id) services_.timeline = *update.timeline_id;
   if (update.keyring) services_.keyring = update.keyring;
   if (update.schemas) services_.schemas = update.schemas;
   if (update.user_directory) service::replace_user_directory(services_, update.user_directory);
   if (!update.revoked_tokens.empty()) service::revoke_tokens(services_, update.revoked_tokens);
   if (update.revision > view_.revision()) service::track_propagation(services_);
-  services_.recent_commits.add(view_.revision(), update.revision, update.touched);
-  if (update.release_parts) {
-    view_.load_on_demand(update.release_parts, update.revision);
+  services_.recent_commits.add(view_.revision(), update.revision, update.changed_resources);
+  if (update.shard_loader) {
+    view_.load_on_demand(update.shard_loader, update.revision);
     spawn_task("fill the view", load_view());
   } else if (update.full_reload) {
     view_.load(update.releases, update.revision);
@@ -401,7 +401,7 @@ void IoThread::apply_update(const StateUpdate& update, SteadyTime committed_at) 
     nacos_clients_->on_mappings_changed();
   for (const std::string& name : update.deleted_environments)
     services_.read_counts->remove(name);
-  if (!update.probes.empty()) services_.probes.add(update.probes);
+  if (!update.probes.empty()) services_.recent_probes.add(update.probes);
   // The watchers that this wakes are first in the queue of this thread, and are answered there.
   if (view_.waiter_count() < waiting)
     asio::post(io_, [this, committed_at] { watch_latency_.observe(dependencies_.clock.now() - committed_at); });
@@ -472,8 +472,8 @@ void IoThread::stop(SteadyTime deadline, std::function<void()> on_stopped) {
 IoThread::Stats IoThread::stats() const {
   const std::size_t nacos_waiters = nacos_clients_ ? nacos_clients_->waiter_count() : 0;
   return {
-      .watchers = view_.waiter_count() - std::min(nacos_waiters, view_.waiter_count()) + (nacos_clients_ ? nacos_clients_->size() : 0),
-      .configs = view_.config_count(),
+      .watcher_count = view_.waiter_count() - std::min(nacos_waiters, view_.waiter_count()) + (nacos_clients_ ? nacos_clients_->client_count() : 0),
+      .config_count = view_.config_count(),
       .content_bytes = view_.content_bytes(),
       .revision = view_.revision()};
 }

@@ -36,7 +36,7 @@
 
 namespace cc::node {
 
-identity::AuthPolicy make_identity_policy(const Settings& settings);
+identity::AuthPolicy make_auth_policy(const Settings& settings);
 
 // Objects that the I/O threads of a node share. They must outlive the threads.
 struct IoThreadDependencies {
@@ -51,18 +51,18 @@ struct IoThreadDependencies {
   service::LoginQueue& login_queue;
   service::AuditWriter& audit;
   archive::Archive* archive;  // null without an archive
-  http::ResourceUsage& usage;
+  http::ResourceUsage& resource_usage;
   std::shared_ptr<http::TlsContext> tls;
-  std::function<LocalizedMessage()> not_ready_reason;      // the reason why there is no cluster yet; thread-safe
+  std::function<LocalizedMessage()> get_not_ready_reason;      // the reason why there is no cluster yet; thread-safe
   const redis::EdgeCopy* edge_copy = nullptr;  // null without Redis
   service::RateLimiterRegistry& rate_limiters;
   service::InstanceRegistry& instances;
   service::KeyUsageTracker& key_usage;
-  api::probe::HealthCheckTracker& health_checkers;
+  api::probe::HealthCheckTracker& health_check_tracker;
   const service::RecentMetrics& recent_metrics;
-  service::BackupCatalog& backups;
+  service::BackupCatalog& backup_catalog;
   api::sso::SsoContext* sso = nullptr;  // null without single sign-on
-  const notifications::Options& notifications;
+  const notifications::Options& notification_options;
   std::function<bool()> has_retired_keys{};
   PreemptionPolicy::SharedDeadline& preemption_deadline;
   ldap::Client* ldap = nullptr;  // null without a directory
@@ -80,10 +80,10 @@ class IoThread {
   // Instead of listen(): makes this a background thread of so many others.
   Result<> init_as_background(unsigned io_thread_count);
   // Opens the listening socket for the gRPC clients of Nacos. Port 0 takes a free one. Call it before start().
-  Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting);
+  Result<std::uint16_t> listen_nacos(std::uint16_t port, std::string_view port_setting_name);
   // Opens the listening socket for metrics. This thread answers /livez and /readyz there, so that they do not wait for
   // expensive requests; `background_thread` handles the routes of `add_routes`. Call it before start(), on one I/O thread.
-  Result<std::uint16_t> listen_metrics(const std::function<void(http::Router&)>& add_routes, http::ResourceUsage& usage,
+  Result<std::uint16_t> listen_metrics(const std::function<void(http::Router&)>& add_routes, http::ResourceUsage& resource_usage,
                                        IoThread& background_thread);
   // Runs a task on this thread until the thread stops. Call it before start(), or on this thread.
   void spawn_task(std::string_view name, Task<> task);
@@ -94,13 +94,13 @@ class IoThread {
   // Thread-safe. A consensus::Log::ForwardHandler; do not call it after stop().
   void post_forwarded_request(const NodeId& observer, std::string request, consensus::Log::ResponseCallback respond);
   // Thread-safe. Runs service::check_gray_step(); `on_done` as above.
-  void check_gray_step(std::string address, std::string name, std::function<void(Result<Revision>)> on_done);
+  void check_gray_step(std::string address, std::string gray_release_name, std::function<void(Result<Revision>)> on_done);
 
   // Answers as /livez or /readyz would. Blocks, for a few seconds at most; call it on another thread.
   Result<> check_health(HealthProbe probe);
 
   // Thread-safe. Messages are handled in the order in which they are posted.
-  void post_update(StateUpdatePtr update, std::function<void()> on_handled);
+  void post_state_update(StateUpdatePtr update, std::function<void()> on_handled);
 
   // Thread-safe. As revoked_tokens of a message, for tokens that no message contained yet.
   void revoke_tokens(const identity::RevokedTokens& tokens);
@@ -117,13 +117,13 @@ class IoThread {
   void join();
 
   struct Stats {
-    std::size_t watchers = 0, configs = 0;
+    std::size_t watcher_count = 0, config_count = 0;
     std::uint64_t content_bytes = 0;
     Revision revision = 0;
   };
   Stats stats() const;  // call it on this I/O thread
-  asio::io_context& io() { return io_; }
-  const monitoring::RequestStats& request_counts() const { return request_counts_; }
+  asio::io_context& io_context() { return io_; }
+  const monitoring::RequestStats& request_stats() const { return request_stats_; }
   const CounterMap& read_counts() const { return *services_.read_counts; }
   const monitoring::Histogram& watch_latency() const { return watch_latency_; }
 
@@ -135,26 +135,26 @@ class IoThread {
   };
 
   Result<> create_api_servers(std::optional<std::uint16_t> port);  // nullopt: without sockets
-  Result<std::unique_ptr<http::Server>> create_api_server(std::uint16_t port, std::string_view port_setting,
+  Result<std::unique_ptr<http::Server>> create_api_server(std::uint16_t port, std::string_view port_setting_name,
                                                           bool should_listen);
   void add_metrics_probe_route(const std::string& path);
   std::vector<http::Server*> api_servers() const;
-  Task<> handle_forwarded(std::string observer, std::string request, consensus::Log::ResponseCallback respond);
+  Task<> handle_forwarded_request(std::string observer, std::string request, consensus::Log::ResponseCallback respond);
   Task<> accept_when_caught_up();
   Task<> load_view();
   Task<> redirect_nacos_clients(std::chrono::milliseconds delay);
-  void apply_update(const StateUpdate& update, SteadyTime committed_at);
+  void apply_state_update(const StateUpdate& update, SteadyTime committed_at);
   void record_health_check(const http::Request& request) const;
   Result<> admit_request(const http::Request& request);
 
   const IoThreadDependencies& dependencies_;
   asio::io_context io_{1};
-  asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
-  view::View view_;
+  asio::executor_work_guard<asio::io_context::executor_type> work_guard_{io_.get_executor()};
+  view::ConfigView view_;
   service::ServiceContext services_;
   http::Router router_, not_ready_router_, metrics_router_;
   bool serving_ = false;
-  monitoring::RequestStats request_counts_;
+  monitoring::RequestStats request_stats_;
   PreemptionPolicy preemption_policy_{dependencies_.preemption_deadline};
   monitoring::Histogram watch_latency_;  // from a commit until the last watcher that it woke was answered
   std::unique_ptr<http::Server> server_, metrics_server_;

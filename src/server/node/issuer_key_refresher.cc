@@ -40,7 +40,7 @@ Result<std::string> get_from_issuer(const IssuerSettings& issuer, const std::str
     TRY(const std::string token, read_file(issuer.token_file));
     request.headers.emplace_back("Authorization", fmt::format("Bearer {}", trim(token)));
   }
-  curl::Options options{.ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .max_body_bytes = kMaxKeySetBytes, .stop = stop};
+  curl::TransferOptions options{.ca_file = issuer.ca_file, .timeout = kIssuerTimeout, .max_body_bytes = kMaxKeySetBytes, .stop = stop};
   if (issuer.is_in_cluster) options.proxy = "";
   TRY(curl::Response response, curl::Client().send(request, options));
   if (response.status != 200) return fail(errors::IssuerAnswered{.url = url, .status = response.status});
@@ -98,17 +98,17 @@ void IssuerKeyRefresher::stop() {
   threads_.clear();
 }
 
-void IssuerKeyRefresher::request_refresh(std::size_t issuer) {
+void IssuerKeyRefresher::request_refresh(std::size_t issuer_index) {
   const std::lock_guard lock(mutex_);
-  if (refresh_requested_[issuer]) return;
-  refresh_requested_[issuer] = true;
+  if (refresh_requested_[issuer_index]) return;
+  refresh_requested_[issuer_index] = true;
   refresh_cv_.notify_all();
 }
 
-void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer, const std::stop_token& stop) {
-  const std::string& name = issuers_[issuer].name;
+void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer_index, const std::stop_token& stop) {
+  const std::string& name = issuers_[issuer_index].name;
   for (bool was_requested = false, failing = false; !stop.stop_requested();) {
-    const Result<> result = refresh(issuer, stop);
+    const Result<> result = refresh(issuer_index, stop);
     if (stop.stop_requested()) return;
     if (!result && !failing) {
       kLog.warn("cannot get the keys of an issuer of workloads; using the known ones and retrying",
@@ -119,18 +119,18 @@ void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer, const std::stop_to
     if (failing || was_requested) interruptible_sleep(kMinFetchInterval, stop);
     std::unique_lock lock(mutex_);
     was_requested =
-        failing || refresh_cv_.wait_for(lock, stop, kKeyRefreshInterval, [&]() -> bool { return refresh_requested_[issuer]; });
-    refresh_requested_[issuer] = false;
+        failing || refresh_cv_.wait_for(lock, stop, kKeyRefreshInterval, [&]() -> bool { return refresh_requested_[issuer_index]; });
+    refresh_requested_[issuer_index] = false;
   }
 }
 
-Result<> IssuerKeyRefresher::refresh(std::size_t issuer, const std::stop_token& stop) {
-  const IssuerSettings& settings = issuers_[issuer];
-  verifier_.on_fetch_started(issuer);
+Result<> IssuerKeyRefresher::refresh(std::size_t issuer_index, const std::stop_token& stop) {
+  const IssuerSettings& settings = issuers_[issuer_index];
+  verifier_.on_fetch_started(issuer_index);
   TRY(const std::string text, fetch_key_set(settings, stop));
   const auto keys = identity::PublicKey::parse_jwks(text);
   if (!keys) return fail(errors::IssuerKeysInvalid{.source = settings.name});
-  if (verifier_.set_keys(issuer, *keys)) on_key_removed_();
+  if (verifier_.set_keys(issuer_index, *keys)) on_key_removed_();
   if (!settings.jwks_file.empty()) return {};
   if (const auto saved = save_key_set(cache_path(settings), text); !saved)
     kLog.warn("cannot save the keys of an issuer of workloads", {{"issuer", settings.name}, {"reason", saved.error()}});

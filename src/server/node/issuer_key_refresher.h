@@ -33,9 +33,9 @@ class IssuerKeyRefresher {
   void stop();
 
  private:
-  void request_refresh(std::size_t issuer);
-  void run_refresh_loop(std::size_t issuer, const std::stop_token& stop);
-  Result<> refresh(std::size_t issuer, const std::stop_token& stop);
+  void request_refresh(std::size_t issuer_index);
+  void run_refresh_loop(std::size_t issuer_index, const std::stop_token& stop);
+  Result<> refresh(std::size_t issuer_index, const std::stop_token& stop);
   Path cache_path(const IssuerSettings& issuer) const;
 
   const std::vector<IssuerSettings> issuers_;

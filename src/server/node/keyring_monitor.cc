@@ -34,7 +34,7 @@ Result<> KeyringMonitor::check_voter_has_keys() const {
   if (!keyring || keyring->has_root_keys()) return {};
   const consensus::Status status = log_.status();
   const auto self = std::ranges::find(status.members, status.node_id, &consensus::Status::MemberStatus::id);
-  if (self == status.members.end() || self->membership == consensus::Membership::observer) return {};
+  if (self == status.members.end() || self->type == consensus::MemberType::observer) return {};
   return fail(errors::WrongEncryptionKey{});
 }
 

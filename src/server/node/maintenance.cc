@@ -72,7 +72,7 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
   std::vector<ObsoleteFile> found;
   const auto add_old = [&](const Path& path, std::chrono::milliseconds age, const LocalizedMessage& reason) {
     const auto changed = modification_time(path);
-    if (changed && *changed <= now - age) found.push_back({.path = path, .bytes = disk_usage(path), .reason = reason});
+    if (changed && *changed <= now - age) found.push_back({.path = path, .size_bytes = disk_usage(path), .reason = reason});
   };
   backup::for_each_abandoned_directory(settings.temp_dir,
                              [&](const Path& path) { add_old(path, kAbandonedFileAge, errors::LeftoverOfBackup{}); });
@@ -84,7 +84,7 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
     if (!corrupt && !path.filename().string().starts_with(kPreRestoreDirPrefix)) continue;
     if (set_aside_age(path, elapsed, write_marker) >= settings.maintenance.keep)
       found.push_back({.path = path,
-                       .bytes = disk_usage(path),
+                       .size_bytes = disk_usage(path),
                        .reason = corrupt ? LocalizedMessage(errors::LeftoverDamagedState{}) : LocalizedMessage(errors::LeftoverOfRestore{})});
   }
   std::ranges::sort(found, {}, &ObsoleteFile::path);
@@ -94,9 +94,9 @@ std::vector<ObsoleteFile> find_obsolete_files(const Settings& settings, Timestam
 Result<MaintenanceResult> plan_maintenance(const Settings& settings, Timestamp now, bool write_marker) {
   TRY(const Path state, find_state_file(settings));
   MaintenanceResult plan;
-  TRY(plan.space_before, state::read_file_usage(state));
-  plan.space_after = plan.space_before;
-  plan.removed = find_obsolete_files(settings, now, state::read_cluster_clock(state).value_or(state::ClusterClock()).now(), write_marker);
+  TRY(plan.usage_before, state::read_file_usage(state));
+  plan.usage_after = plan.usage_before;
+  plan.removed_files = find_obsolete_files(settings, now, state::read_cluster_clock(state).value_or(state::ClusterClock()).elapsed(), write_marker);
   return plan;
 }
 
@@ -109,8 +109,8 @@ Result<MaintenanceResult> preview_maintenance(const Settings& settings, Timestam
 Result<MaintenanceResult> run_maintenance(const Settings& settings, Timestamp now, const std::stop_token& stop) {
   TRY(MaintenanceResult result, plan_maintenance(settings, now, true));
   TRY(const Path state, find_state_file(settings));
-  TRY(result.space_after, state::analyze_and_vacuum(state, stop));
-  for (const ObsoleteFile& file : result.removed)
+  TRY(result.usage_after, state::analyze_and_vacuum(state, stop));
+  for (const ObsoleteFile& file : result.removed_files)
     TRYV(remove_tree(file.path));
   return result;
 }
@@ -141,16 +141,16 @@ void MaintenanceScheduler::run(const std::stop_token& stop) {
     const auto result = run_maintenance(settings_, now, stop);
     if (result) {
       kMaintenanceLog.info("maintenance completed",
-                           {{"state_bytes", result->space_after.total_bytes},
-                            {"given_back", result->space_before.total_bytes - std::min(result->space_before.total_bytes, result->space_after.total_bytes)},
-                            {"removed", result->removed.size()}});
+                           {{"state_bytes", result->usage_after.total_bytes},
+                            {"given_back", result->usage_before.total_bytes - std::min(result->usage_before.total_bytes, result->usage_after.total_bytes)},
+                            {"removed", result->removed_files.size()}});
     } else {
       kMaintenanceLog.error("maintenance failed and will be retried at the next scheduled time",
                             {{"reason", result.error()}});
     }
     {
       const std::lock_guard lock(mutex_);
-      ++(result ? status_.successes : status_.failures);
+      ++(result ? status_.success_count : status_.failure_count);
       if (result) status_.last_success_at = now;
     }
     if (!was_disk_low) continue;

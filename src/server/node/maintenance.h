@@ -19,14 +19,14 @@ namespace cc::node {
 
 struct ObsoleteFile {
   Path path;
-  std::uint64_t bytes = 0;
+  std::uint64_t size_bytes = 0;
   LocalizedMessage reason;  // why it is deleted
 };
 struct MaintenanceResult {
-  state::FileUsage space_before, space_after;  // space of the state file
+  state::FileUsage usage_before, usage_after;  // space of the state file
   // Deleted files: temporary files of a backup or restore that was interrupted more than a day ago, and data that a
   // restore has set aside for longer than maintenance.keep.
-  std::vector<ObsoleteFile> removed;
+  std::vector<ObsoleteFile> removed_files;
 };
 // not_found if there is no state.
 Result<MaintenanceResult> run_maintenance(const Settings& settings, Timestamp now, const std::stop_token& stop);
@@ -47,7 +47,7 @@ class MaintenanceScheduler {
   // Counts since the node's start. Thread-safe.
   struct Status {
     std::optional<Timestamp> last_success_at;  // time of the last one
-    std::uint64_t successes = 0, failures = 0;
+    std::uint64_t success_count = 0, failure_count = 0;
   };
   Status status() const;
 

@@ -26,7 +26,7 @@
 #include "server/ldap/client.h"
 #include "server/node/admission.h"
 #include "server/node/audit_file_writer.h"
-#include "server/node/backup/backup_list.h"
+#include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/backup/archive_backup.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/backup_scheduler.h"
@@ -39,7 +39,7 @@
 #include "server/node/issuer_key_refresher.h"
 #include "server/node/leader/create_cluster.h"
 #include "server/node/leader/job_list.h"
-#include "server/node/leader/leader_jobs.h"
+#include "server/node/leader/leader_job_runner.h"
 #include "server/node/leader/notification_job.h"
 #include "server/node/logger.h"
 #include "server/node/quorum_recovery.h"
@@ -75,9 +75,9 @@ identity::Lockout::Options lockout_options(const Settings& settings) {
           .max_lock_duration = settings.security.login_lock};
 }
 
-std::optional<consensus::Membership> requested_membership(const Settings& settings) {
+std::optional<consensus::MemberType> requested_membership(const Settings& settings) {
   if (settings.raft.join_as == "none") return std::nullopt;
-  return settings.raft.join_as == "voter" ? consensus::Membership::voter : consensus::Membership::observer;
+  return settings.raft.join_as == "voter" ? consensus::MemberType::voter : consensus::MemberType::observer;
 }
 
 // A query does not wait for a log thread that hangs while other nodes work. Only a stale node reads its status.
@@ -94,7 +94,7 @@ std::unique_ptr<api::sso::SsoContext> make_sso(const Settings& settings, const C
   const auto& sso = settings.sso;
   if (sso.issuer.empty()) return nullptr;
   return std::unique_ptr<api::sso::SsoContext>(
-      new api::sso::SsoContext{.provider = {{.issuer = sso.issuer,
+      new api::sso::SsoContext{.oidc_client = {{.issuer = sso.issuer,
                                                .client_id = sso.client_id,
                                                .client_secret = sso.client_secret,
                                                .ca_file = sso.ca_file},
@@ -103,8 +103,8 @@ std::unique_ptr<api::sso::SsoContext> make_sso(const Settings& settings, const C
                                              .scopes = sso.scopes,
                                              .user_claim = sso.user_claim,
                                              .groups_claim = sso.groups_claim,
-                                             .required_acr = identity::parse_accepted_values(sso.required_acr),
-                                             .required_amr = identity::parse_accepted_values(sso.required_amr),
+                                             .required_acr = identity::parse_accepted_claim_values(sso.required_acr),
+                                             .required_amr = identity::parse_accepted_claim_values(sso.required_amr),
                                              .console_url = sso.url}});
 }
 
@@ -140,7 +140,7 @@ struct Node::Impl {
     threads.clear();
   }
 
-  Result<> open(const std::stop_token& stop, bool fetch_state);
+  Result<> open(const std::stop_token& stop, bool fetch_state_from_peers);
   Result<> listen();
   Result<> listen_nacos();
   Result<> start_serving();
@@ -168,9 +168,9 @@ struct Node::Impl {
   consensus::SynchronizedClock clock;
   const Callbacks callbacks;
   const state::CorruptionListener corruption_watcher{data_dir.path() / "state.db", callbacks.on_corrupt_state};
-  Counters counters;
+  NodeStats counters;
   EventNotifier commit_notifier;  // notifies when the state file has new changes
-  LeaderJobs jobs;
+  LeaderJobRunner jobs;
   std::optional<IssuerKeyRefresher> issuer_keys;
   std::unique_ptr<state::State> state;
   std::unique_ptr<StateMachine> state_machine;
@@ -193,7 +193,7 @@ struct Node::Impl {
   api::probe::HealthCheckTracker health_checkers;
   PreemptionPolicy::SharedDeadline preemption_deadline{};
   service::RecentMetrics recent_metrics;
-  std::optional<StoredBackupList> backup_list;
+  std::optional<StoredBackupCatalog> backup_list;
   std::unique_ptr<api::sso::SsoContext> sso;  // null without single sign-on
   std::unique_ptr<ldap::Client> ldap;           // null without a directory
   service::ResponseCache response_cache;
@@ -223,7 +223,7 @@ struct Node::Impl {
   std::unique_ptr<ControlSocket> control_socket;  // likewise; null if it could not be created
 };
 
-Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
+Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state_from_peers) {
   TRYV(resolve_pending_restore(data_dir));
   TRY(const bool recovered, recover_if_requested(settings, data_dir));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
@@ -234,7 +234,7 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
       !state->position().cluster_id.empty() || (!std::filesystem::is_empty(data_dir.path() / "raft", no_log) && !no_log);
   TRY(auto issuers, load_issuers(settings.workloads.issuers));
   TRY(auto audiences, parse_audiences(settings.workloads.audiences));
-  identity::AuthPolicy policy = make_identity_policy(settings);
+  identity::AuthPolicy policy = make_auth_policy(settings);
   policy.workload_verifier =
       &issuer_keys.emplace(std::move(issuers), std::move(audiences), data_dir.path() / "issuers").verifier();
   state_machine = std::make_unique<StateMachine>(*state, counters, commit_notifier, std::move(policy), encryption_keys(settings));
@@ -243,11 +243,11 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .address = settings.raft.address,
                                  .site = settings.raft.site,
                                  .peers = std::move(peers),
-                                 .join = settings.raft.join,
+                                 .join_existing = settings.raft.join,
                                  .join_as = requested_membership(settings),
                                  .observer_only = settings.security.jwt_secret.empty(),
                                  .restore_from_backup = !settings.backup.restore_from.empty(),
-                                 .fetch_state = fetch_state,
+                                 .fetch_state_from_peers = fetch_state_from_peers,
                                  .listen_address = settings.raft.listen,
                                  .secret = settings.raft.secret,
                                  .previous_secret = settings.raft.previous_secret,
@@ -257,12 +257,12 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .tls_ca_file = settings.raft.tls_ca_file,
                                  .election_timeout = settings.raft.election_timeout,
                                  .heartbeat_interval = settings.raft.heartbeat_interval,
-                                 .snapshot_after_entries = settings.raft.snapshot_entries,
+                                 .snapshot_threshold_entries = settings.raft.snapshot_entries,
                                  .max_snapshot_copy_bytes = settings.raft.copied_state,
                                  .min_free_bytes = settings.server.min_free_disk,
                                  .on_disk_full =
                                      [path = data_dir.path()] {
-                                       if (release_deletion_reserve(path))
+                                       if (free_disk_reserve_for_deletes(path))
                                          kLog.error(
                                              "the disk is full: the node has released its reserve, so "
                                              "that deletions are possible; free some space",
@@ -275,11 +275,11 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                                  .on_applied =
                                      [this](auto elapsed, std::size_t commands) {
                                        counters.apply_latency.observe(elapsed);
-                                       counters.applied_commands += commands;
+                                       counters.applied_command_count += commands;
                                      },
-                                 .on_written = [this](auto elapsed) { counters.write_latency.observe(elapsed); },
+                                 .on_entries_written = [this](auto elapsed) { counters.write_latency.observe(elapsed); },
                                  .on_leadership_changed = [this](bool is_leader, consensus::Term term) { jobs.on_leadership_changed(is_leader, term); },
-                                 .on_rejected = [this](const Error& error) { callbacks.on_fatal_error(error); },
+                                 .on_rejected_by_peers = [this](const Error& error) { callbacks.on_fatal_error(error); },
                                  .on_state_diverged = [this](auto index) { on_state_diverged(index); },
                                  .on_restore_allowed = callbacks.on_restore_allowed}));
   raft_cluster = service::make_raft_cluster(*log);
@@ -298,13 +298,13 @@ Result<> Node::Impl::open(const std::stop_token& stop, bool fetch_state) {
                    .outcome = "done"});
   }
   if (!settings.database.host.empty()) {
-    TRY(archive, archive::Archive::open(archive_options(settings), state_file, commit_notifier, clock));
+    TRY(archive, archive::Archive::open(make_archive_options(settings), state_file, commit_notifier, clock));
   }
   notifications =
-      make_retrying_sender(settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, clock);
+      make_notification_dispatcher(settings, state_file, commit_notifier, *log, *queries, [this] { return cluster_id(); }, clock);
   if (settings.backup.enabled) backups = std::make_unique<BackupScheduler>(settings, state_file, clock.local_clock());
   if (settings.maintenance.enabled) maintenance.emplace(settings, clock.local_clock(), [this] { log->request_snapshot(); });
-  TRY(redis, parse_redis_servers(settings));
+  TRY(redis, make_redis_options(settings));
   if (redis) edge = make_edge_copy(*redis, settings, state_file, commit_notifier, *log, clock);
   return {};
 }
@@ -324,7 +324,7 @@ Result<> Node::Impl::listen() {
   metrics_usage.max_connections = 32;  // scrapes are rare, and their connections are counted separately
   backup_list.emplace(settings, backups.get(), clock.local_clock());
   sso = make_sso(settings, clock);
-  TRY(const auto ldap_config, ldap_options(settings));
+  TRY(const auto ldap_config, make_ldap_options(settings));
   if (ldap_config) ldap = std::make_unique<ldap::Client>(*ldap_config, clock);
   dependencies.emplace(IoThreadDependencies{.settings = settings,
                         .clock = clock,
@@ -337,9 +337,9 @@ Result<> Node::Impl::listen() {
                         .login_queue = login_queue,
                         .audit = *audit,
                         .archive = archive.get(),
-                        .usage = usage,
+                        .resource_usage = usage,
                         .tls = std::move(tls),
-                        .not_ready_reason =
+                        .get_not_ready_reason =
                             [this] {
                               return node::not_ready_reason(
                                   log->status(),
@@ -349,11 +349,11 @@ Result<> Node::Impl::listen() {
                         .rate_limiters = rate_limiters,
                         .instances = instances,
                         .key_usage = key_usage,
-                        .health_checkers = health_checkers,
+                        .health_check_tracker = health_checkers,
                         .recent_metrics = recent_metrics,
-                        .backups = *backup_list,
+                        .backup_catalog = *backup_list,
                         .sso = sso.get(),
-                        .notifications = notifications->options(),
+                        .notification_options = notifications->options(),
                         .has_retired_keys = [this] { return keyring_monitor->has_retired_keys(); },
                         .preemption_deadline = preemption_deadline,
                         .ldap = ldap.get(),
@@ -440,19 +440,19 @@ MetricsSources Node::Impl::metrics_sources() {
           .clock = clock,
           .log = *log,
           .queries = *committed_queries,
-          .counters = counters,
+          .node_stats = counters,
           .audit = *audit,
           .tls = dependencies->tls.get(),
           .archive = archive.get(),
           .workers = metrics_worker,
-          .usage = usage,
+          .resource_usage = usage,
           .response_cache = response_cache,
-          .threads = threads,
+          .io_threads = threads,
           .edge_copy = edge.get(),
-          .backups = backups.get(),
-          .maintenance = maintenance ? &*maintenance : nullptr,
-          .notifications = notifications.get(),
-          .audit_file = audit_file.get()};
+          .backup_scheduler = backups.get(),
+          .maintenance_scheduler = maintenance ? &*maintenance : nullptr,
+          .notification_dispatcher = notifications.get(),
+          .audit_file_writer = audit_file.get()};
 }
 
 Result<> Node::Impl::start_alerting() {
@@ -499,9 +499,9 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
   // they still handle the message before any request that arrives or resumes later. They continue only when all threads
   // have it: a connection that returns from there must not see an older revision.
   for (const auto& thread : std::span(threads).first(threads.size() - settings.server.workers))
-    thread->post_update(message, [barrier] { barrier->is_posted.wait(false); });
+    thread->post_state_update(message, [barrier] { barrier->is_posted.wait(false); });
   for (const auto& thread : std::span(threads).last(settings.server.workers)) {
-    thread->post_update(message, [barrier] {
+    thread->post_state_update(message, [barrier] {
       if (--barrier->remaining == 0 && barrier->on_done) barrier->on_done();
     });
   }
@@ -515,9 +515,9 @@ void Node::Impl::run_create_cluster_job(const std::stop_token& stop) {
                                    .data_dir = data_dir.path(),
                                    .clock = clock,
                                    .admin_password = settings.admin_password,
-                                   .cluster_id = [this] { return cluster_id(); },
+                                   .get_cluster_id = [this] { return cluster_id(); },
                                    .encryption_keys = encryption_keys(settings),
-                                   .mappings = initial_mappings(settings),
+                                   .mappings = make_initial_mappings(settings),
                                    .token_keys = token_keys(settings)};
   while (!stop.stop_requested() && cluster_id().empty()) {
     const auto created = create_cluster(options, stop);
@@ -549,13 +549,13 @@ Node::Node(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Node::~Node() = default;
 
 Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_dir, const Clock& clock, Callbacks callbacks,
-                                          const std::stop_token& stop, bool fetch_state) {
+                                          const std::stop_token& stop, bool fetch_state_from_peers) {
   auto impl = std::make_unique<Impl>(std::move(settings), std::move(data_dir), clock, std::move(callbacks));
   const auto abort_start = [&](Error error) {
     impl->stopped = true;  // no I/O thread is running yet
     return fail(std::move(error));
   };
-  if (auto opened = impl->open(stop, fetch_state); !opened) return abort_start(std::move(opened).error());
+  if (auto opened = impl->open(stop, fetch_state_from_peers); !opened) return abort_start(std::move(opened).error());
   // Opens the sockets before a cluster is created: a node that cannot serve must not create one.
   if (auto listening = impl->listen(); !listening) return abort_start(std::move(listening).error());
   if (auto started = impl->start_serving(); !started) return abort_start(std::move(started).error());
@@ -567,14 +567,14 @@ Result<std::unique_ptr<Node>> Node::start(Settings settings, DataDirectory data_
                                .log = *impl->log,
                                .queries = *impl->queries,
                                .io_thread = *impl->threads.front(),
-                               .cluster_id = [node = impl.get()] { return node->cluster_id(); },
+                               .get_cluster_id = [node = impl.get()] { return node->cluster_id(); },
                                .archive = impl->archive.get(),
-                               .backups = impl->backups.get(),
-                               .notifications = *impl->notifications,
+                               .backup_scheduler = impl->backups.get(),
+                               .notification_dispatcher = *impl->notifications,
                                .edge_copy = impl->edge.get(),
-                               .fan_out = impl->fan_out_sources(),
-                               .counters = impl->counters,
-                               .keyring = [node = impl.get()] { return node->state_machine->keyring(); },
+                               .fan_out_sources = impl->fan_out_sources(),
+                               .node_stats = impl->counters,
+                               .get_keyring = [node = impl.get()] { return node->state_machine->keyring(); },
                                .ldap = impl->ldap.get()});
   impl->keyring_thread = std::jthread([node = impl.get()](const std::stop_token& stop) {
     if (const auto result = node->keyring_monitor->run(stop); !result) node->callbacks.on_fatal_error(result.error());
@@ -618,7 +618,7 @@ std::uint16_t Node::metrics_port() const {
 }
 
 std::string Node::not_ready_reason() const {
-  return format_message(impl_->dependencies->not_ready_reason(), ErrorLanguage::english);
+  return format_message(impl_->dependencies->get_not_ready_reason(), ErrorLanguage::english);
 }
 std::string Node::cluster_id() const {
   return impl_->cluster_id();
@@ -627,7 +627,7 @@ NodeId Node::leader() const {
   return impl_->log->status().leader_id;
 }
 
-std::string Node::health_problem() const {
+std::string Node::unhealthy_reason() const {
   const consensus::Status status = impl_->log->status();
   return status.error.empty() ? service::describe_slowness(status) : status.error;
 }
@@ -641,16 +641,16 @@ Result<> Node::reload_tls() {
   return clients ? nodes : clients;
 }
 
-std::vector<Certificate> Node::certificates() const {
-  std::vector<Certificate> result;
+std::vector<ConfiguredCertificate> Node::certificates() const {
+  std::vector<ConfiguredCertificate> result;
   const Settings& settings = impl_->settings;
   if (impl_->dependencies->tls) {
-    result.push_back({.setting = "server.tls.certificate_file",
+    result.push_back({.setting_name = "server.tls.certificate_file",
                    .file = settings.server.tls_certificate_file,
                    .info = impl_->dependencies->tls->current_certificate()});
   }
   if (const auto expires = impl_->log->certificate_expiry()) {
-    result.push_back({.setting = "raft.tls.certificate_file",
+    result.push_back({.setting_name = "raft.tls.certificate_file",
                    .file = settings.raft.tls_certificate_file,
                    .info = {.not_before = std::nullopt, .not_after = expires, .alt_names = {}}});
   }
@@ -659,7 +659,7 @@ std::vector<Certificate> Node::certificates() const {
 
 void Node::transfer_leadership(std::move_only_function<void()> on_done) {
   const consensus::Status log = impl_->log->status();
-  const auto is_voter = [](const auto& server) { return server.membership == consensus::Membership::voter; };
+  const auto is_voter = [](const auto& server) { return server.type == consensus::MemberType::voter; };
   if (log.role != consensus::Role::leader || std::ranges::count_if(log.members, is_voter) < 2) return on_done();
   impl_->log->change_membership({.kind = consensus::MembershipChange::Kind::step_down}, 2 * impl_->settings.raft.election_timeout,
                      [on_done = std::move(on_done)](const Result<>& result) mutable {
@@ -669,7 +669,7 @@ void Node::transfer_leadership(std::move_only_function<void()> on_done) {
 }
 
 std::chrono::milliseconds Node::start_drain() {
-  const bool is_configured = impl_->settings.origins.at("server.drain") != "default";
+  const bool is_configured = impl_->settings.origin_by_setting.at("server.drain") != "default";
   const bool is_single_node = impl_->log->status().members.size() < 2;
   const auto drain = is_single_node && !is_configured ? std::chrono::milliseconds(0) : impl_->settings.server.drain;
   for (const auto& thread : impl_->threads)

@@ -36,9 +36,9 @@ class Node {
   // Opens the state and the log, and listens. The node is ready as soon as its state belongs to a cluster: after a
   // restart immediately, even if it reaches no other node; at the first start after the leader of the group has
   // created the cluster. `settings` must contain the secrets (generate_missing_secrets). Once `stop` is requested, copying of
-  // the state ends early, with `unavailable`. `fetch_state`: see consensus::Options.
+  // the state ends early, with `unavailable`. `fetch_state_from_peers`: see consensus::Options.
   static Result<std::unique_ptr<Node>> start(Settings settings, DataDirectory data_dir, const Clock& clock, Callbacks callbacks,
-                                             const std::stop_token& stop = {}, bool fetch_state = false);
+                                             const std::stop_token& stop = {}, bool fetch_state_from_peers = false);
   ~Node();  // calls stop()
 
   std::uint16_t nacos_port() const;  // port for the gRPC clients of Nacos; 0 if they are not served
@@ -52,10 +52,10 @@ class Node {
   // The id of the leader; empty without a leader.
   NodeId leader() const;
   // Why this node does not keep up with its work, in English; empty if it does.
-  std::string health_problem() const;
+  std::string unhealthy_reason() const;
 
   Result<> reload_tls();
-  std::vector<Certificate> certificates() const;  // those in use; first that of server.tls
+  std::vector<ConfiguredCertificate> certificates() const;  // those in use; first that of server.tls
   // Call it before stop() if clients or other nodes could notice the stop. A leader transfers its leadership, with a
   // time limit. `on_done` runs once, on any thread.
   void transfer_leadership(std::move_only_function<void()> on_done);

@@ -12,7 +12,7 @@ Task<http::Response> respond_immediately(http::Response response) {
 }  // namespace
 
 LocalizedMessage not_ready_reason(const consensus::Status& status, bool is_joining) {
-  if (status.quorum_loss) return errors::WaitsForRecovery{.cause = *status.quorum_loss};
+  if (status.quorum_loss_error) return errors::WaitsForRecovery{.cause = *status.quorum_loss_error};
   if (!status.error.empty()) return errors::WaitsForWritableLog{.cause = status.error};
   if (!status.leader_id.empty()) {
     if (status.leader_id == status.node_id) return errors::WaitsForClusterCreation{};
@@ -39,7 +39,7 @@ void add_not_ready_routes(http::Router& router, const std::function<LocalizedMes
   using http::Method;
   router.add(Method::get, "/livez", [](http::Request&) { return respond_immediately(http::Response::text(200, "ok\n")); });
   router.add(Method::get, "/readyz", [get_reason](http::Request&) {
-    return respond_immediately(http::Response::text(503, not_ready_error(get_reason()).message + "\n").header("Retry-After", "1"));
+    return respond_immediately(http::Response::text(503, not_ready_error(get_reason()).message + "\n").add_header("Retry-After", "1"));
   });
   for (const Method method : {Method::get, Method::put, Method::post, Method::delete_}) {
     for (const char* path : {"/", "/{path...}"}) {

@@ -14,16 +14,16 @@
 namespace cc::node {
 namespace {
 
-using consensus::Membership;
+using consensus::MemberType;
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
 consensus::Status three_node_status() {
   return {.node_id = 1,
-          .members = {{.id = 1, .address = "a:1", .membership = Membership::voter},
-                      {.id = 2, .address = "b:1", .membership = Membership::voter},
-                      {.id = 3, .address = "c:1", .membership = Membership::voter}}};
+          .members = {{.id = 1, .address = "a:1", .type = MemberType::voter},
+                      {.id = 2, .address = "b:1", .type = MemberType::voter},
+                      {.id = 3, .address = "c:1", .type = MemberType::voter}}};
 }
 
 std::string waiting_text(const consensus::Status& log, bool joins) {
@@ -83,7 +83,7 @@ TEST(WaitingRoutes, ReportALiveProcessThatIsNotReady) {
   EXPECT_EQ(send_request(router, http::Method::get, "/livez").status, 200u);
   const auto ready = send_request(router, http::Method::get, "/readyz?for=writes");
   EXPECT_EQ(ready.status, 503u);
-  EXPECT_THAT(std::string(ready.bytes()), HasSubstr("node 2"));
+  EXPECT_THAT(std::string(ready.body()), HasSubstr("node 2"));
   for (const auto& [method, target] :
        {std::pair(http::Method::get, "/"), std::pair(http::Method::get, "/healthz"),
         std::pair(http::Method::post, "/v1/login"), std::pair(http::Method::put, "/v1/configs/a/b/c/d"),
@@ -91,7 +91,7 @@ TEST(WaitingRoutes, ReportALiveProcessThatIsNotReady) {
     const auto response = send_request(router, method, target);
     EXPECT_EQ(response.status, 503u) << target;
     EXPECT_EQ(response.header("Retry-After"), "1") << target;
-    EXPECT_THAT(std::string(response.bytes()), AllOf(HasSubstr("unavailable"), HasSubstr("node 2"))) << target;
+    EXPECT_THAT(std::string(response.body()), AllOf(HasSubstr("unavailable"), HasSubstr("node 2"))) << target;
   }
 }
 

@@ -63,7 +63,7 @@ void reserve_file_descriptors(Settings& settings) {
   const Logger::Fields fields = {{"connections", max}, {"max_connections", connections}, {"open_files", files}};
   constexpr std::string_view kMessage = "the limit of open files allows fewer connections than server.max_connections";
   // The default was not chosen by the operator, so it only gets a note.
-  if (settings.origins.at("server.max_connections") == "default") {
+  if (settings.origin_by_setting.at("server.max_connections") == "default") {
     kLog.info(kMessage, fields);
   } else {
     kLog.warn(kMessage, fields);
@@ -96,7 +96,7 @@ void warn_if_even_cluster_size(const Settings& settings) {
 // container would store the password: so it is only shown on a terminal; otherwise the message names the file that
 // contains it. Repeated at each start until it has been shown.
 void print_startup_banner(const Node& node, const Settings& settings) {
-  const std::vector<Certificate> certificates = node.certificates();
+  const std::vector<ConfiguredCertificate> certificates = node.certificates();
   const bool has_tls = !settings.server.tls_certificate_file.empty();
   const auto [url, options] = make_login_hint(settings, node.port(), has_tls ? &certificates.front().info : nullptr);
   const auto password = read_pending_admin_password(settings.data_dir);
@@ -370,7 +370,7 @@ void NodeRunner::report_status_to_systemd() {
   status_timer_.expires_after(kInterval);
   status_timer_.async_wait([this](const boost::system::error_code& error) {
     if (error) return;
-    const std::string problem = node_->health_problem();
+    const std::string problem = node_->unhealthy_reason();
     if (std::exchange(reported_problem_, problem) != problem)
       notify_systemd("STATUS=" + problem.substr(0, problem.find('\n')));
     report_status_to_systemd();
@@ -407,7 +407,7 @@ void NodeRunner::on_ready(Revision revision) {
 }
 
 void NodeRunner::warn_about_certificates() {
-  for (const Certificate& certificate : node_->certificates()) {
+  for (const ConfiguredCertificate& certificate : node_->certificates()) {
     if (const auto warning = certificate_expiry_warning(certificate, clock_.wall_time())) kLog.warn(format_message(*warning, ErrorLanguage::english));
   }
   certificate_timer_.expires_after(std::chrono::days(1));
@@ -439,7 +439,7 @@ void NodeRunner::log_missing_nodes() {
 Result<bool> await_vault(Settings& settings) {
   constexpr std::chrono::seconds kRetryDelay{1};
   constexpr unsigned kAttemptsPerRecord = 10;
-  Result<> result = decrypt_with_vault(settings);
+  Result<> result = decrypt_secrets_with_vault(settings);
   if (result) return true;
   // The first process of a container gets no signal that it does not handle.
   boost::asio::io_context io{1};
@@ -456,7 +456,7 @@ Result<bool> await_vault(Settings& settings) {
     notify_systemd("EXTEND_TIMEOUT_USEC=60000000\nSTATUS=waiting for Vault: " + error.message);
     io.run_for(kRetryDelay);
     if (received != 0) return false;
-    result = decrypt_with_vault(settings);
+    result = decrypt_secrets_with_vault(settings);
   }
   notify_systemd("STATUS=");
   return true;
@@ -478,7 +478,7 @@ Result<int> run_server(const SettingSources& sources, const ServingCallback& on_
   ::umask(0077);  // files of the node are not readable for other users
   forward_library_logs();
   const auto report_failure = [](const Error& error) -> Result<int> {
-    if (!is_json_logging() || !kLog.enabled(LogLevel::error)) return fail(error);
+    if (!is_json_log_format() || !kLog.is_enabled(LogLevel::error)) return fail(error);
     kLog.error("cannot serve", {{"reason", error}});
     return error.code == Code::invalid_argument ? 2 : 1;
   };
@@ -486,7 +486,7 @@ Result<int> run_server(const SettingSources& sources, const ServingCallback& on_
   if (!settings) return report_failure(settings.error());
   configure_logging(*settings);
   if (auto valid = validate_settings(*settings); !valid) return report_failure(valid.error());
-  for (const Error& warning : secret_file_warnings(*settings))
+  for (const Error& warning : collect_secret_file_warnings(*settings))
     kLog.warn(warning.message);
   const Result<bool> decrypted = await_vault(*settings);
   if (!decrypted) return report_failure(decrypted.error());
@@ -503,7 +503,7 @@ Result<int> run_server(const SettingSources& sources, const ServingCallback& on_
   if (auto complete = generate_missing_secrets(*settings); !complete) return report_failure(complete.error());
   reserve_file_descriptors(*settings);
   warn_if_even_cluster_size(*settings);
-  for (const ErrorValue& warning : security_warnings(*settings))
+  for (const ErrorValue& warning : collect_security_warnings(*settings))
     kLog.warn(format_message(warning, ErrorLanguage::english));
 
   const SystemClock clock;

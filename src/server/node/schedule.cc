@@ -12,7 +12,7 @@ Result<> sleep_until_due(const backup::CronSchedule& cron, Timestamp last_run_at
   while (!stop.stop_requested()) {
     const Timestamp now = clock.wall_time();
     last_run_at = std::min(last_run_at, now);
-    TRY(const Timestamp due, cron.next(last_run_at));
+    TRY(const Timestamp due, cron.next_run_time(last_run_at));
     if (due <= now || should_wake_early()) return {};
     interruptible_sleep(std::min(std::chrono::duration_cast<std::chrono::milliseconds>(due - now), kPollInterval), stop);
   }

@@ -11,8 +11,8 @@
 namespace cc::node {
 namespace {
 
-consensus::StateMachine::AppliedPosition to_applied_position(const state::Position& position) {
-  return {.index = position.applied_index, .crc = position.applied_crc};
+consensus::StateMachine::AppliedPosition to_applied_position(const state::AppliedPosition& position) {
+  return {.index = position.applied_index, .crc = position.last_command_crc};
 }
 
 class StateSnapshot final : public consensus::StateMachine::Snapshot {
@@ -20,7 +20,7 @@ class StateSnapshot final : public consensus::StateMachine::Snapshot {
   explicit StateSnapshot(std::unique_ptr<state::State::Snapshot> snapshot) : snapshot_(std::move(snapshot)) {}
   consensus::StateMachine::AppliedPosition last_applied() const override { return to_applied_position(snapshot_->position()); }
   std::uint64_t size_bytes() const override { return snapshot_->size_bytes(); }
-  Result<> write(const Path& file) override { return snapshot_->write(file); }
+  Result<> write(const Path& file) override { return snapshot_->write_to(file); }
   Result<> sync_in_place() override { return snapshot_->make_durable(); }
 
  private:
@@ -61,11 +61,11 @@ Result<> StateMachine::broadcast_full_state(LoadErrorCallback on_load_error) {
   TRY(update->mappings, read_mappings());
   TRY(const state::PurgeWatermark purged, state_.purge_watermark());
   update->purged_revision = purged.revision;
-  const state::Position position = state_.position();
+  const state::AppliedPosition position = state_.position();
   update->revision = position.revision;
   update->command_version = position.command_version;
-  update->timeline = state_.timeline();
-  update->cluster_id = cluster_id_to_serve();
+  update->timeline_id = state_.timeline_id();
+  update->cluster_id = visible_cluster_id();
   cluster_id_sent_ = !update->cluster_id.empty();
   broadcast_(std::move(update), {});
   needs_full_reload_ = false;
@@ -86,26 +86,26 @@ Result<> StateMachine::add_all_releases(StateUpdate& update, LoadErrorCallback o
     if (on_load_error) on_load_error(read.error());
     return fail(read.error());
   };
-  auto release_parts = std::make_shared<view::ShardLoader>(reader->shard_starts(), reader->config_count(), load);
-  release_parts->load_in_background(threads);
+  auto shard_loader = std::make_shared<view::ShardLoader>(reader->shard_start_addresses(), reader->config_count(), load);
+  shard_loader->load_in_background(threads);
   if (on_load_error) {
-    update.release_parts = std::move(release_parts);
+    update.shard_loader = std::move(shard_loader);
   } else {
-    TRY(update.releases, release_parts->get_all());
+    TRY(update.releases, shard_loader->load_all());
   }
   return {};
 }
 
 Result<identity::UserDirectoryPtr> StateMachine::read_user_directory(bool full_reload) {
   TRY(auto identity_update, state_.take_identity_update(full_reload || !user_directory_ || user_directory_keyring_ != keyring_));
-  if (keyring_) service::decrypt_credentials(*keyring_, identity_update.rows);
-  user_directory_ = service::update_user_directory(std::move(identity_update), policy_, user_directory_);
+  if (keyring_) service::decrypt_credentials(*keyring_, identity_update.data);
+  user_directory_ = service::update_user_directory(std::move(identity_update), auth_policy_, user_directory_);
   user_directory_keyring_ = keyring_;
   return user_directory_;
 }
 
 Result<> StateMachine::read_keyring() {
-  TRY(const std::string wrapped, state_.read_keyring());
+  TRY(const std::string wrapped, state_.read_wrapped_keyring());
   if (wrapped.empty()) return {};
   auto keyring = encryption::Keyring::unwrap(wrapped, encryption_keys_);
   if (!keyring && keyring.error().code == Code::invalid_argument && !encryption_keys_.empty())
@@ -131,8 +131,8 @@ encryption::KeyringPtr StateMachine::keyring() const {
   return keyring_;
 }
 
-std::string StateMachine::cluster_id_to_serve() const {
-  return keyring_ && keyring_->size() == 0 ? "" : state_.position().cluster_id;
+std::string StateMachine::visible_cluster_id() const {
+  return keyring_ && keyring_->key_count() == 0 ? "" : state_.position().cluster_id;
 }
 
 Result<std::shared_ptr<const state::SchemaSet>> StateMachine::read_schemas() {
@@ -168,7 +168,7 @@ Result<> StateMachine::deliver(std::move_only_function<void()> on_done) {
   // as soon as it has its response.
   if (update && !update->cluster_id.empty()) cluster_id_sent_ = true;
   delivered_revision_ = std::max(delivered_revision_, changes.revision);
-  update_counters(changes);
+  update_node_stats(changes);
   if (update) {
     broadcast_(std::move(update), std::move(on_done));
   } else {
@@ -196,7 +196,7 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
     update->purged_revision = purged.revision;
     update->purged_configs = std::move(changes.purged_configs);
   }
-  update->touched = std::make_shared<const ChangedResourceSet>(std::move(changes.touched));
+  update->changed_resources = std::make_shared<const ChangedResourceSet>(std::move(changes.changed_resources));
   update->logins = changes.logins;
   for (const ConfigEvent& event : changes.events) {
     if (!with_releases) break;
@@ -205,28 +205,28 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
   }
   update->unlocked_users = changes.unlocked_users;
   update->deleted_environments = changes.deleted_environments;
-  update->probes = changes.probe_ids;
+  update->probes = changes.write_probe_ids;
   update->revision = changes.revision;
   update->command_version = changes.command_version;
-  update->timeline = state_.timeline();
+  update->timeline_id = state_.timeline_id();
   if (!cluster_id_sent_) {
     TRYV(state_.commit());  // the position in the file must include everything that is committed
-    update->cluster_id = cluster_id_to_serve();
+    update->cluster_id = visible_cluster_id();
   }
   return update;
 }
 
-void StateMachine::update_counters(const state::ChangeSet& changes) {
+void StateMachine::update_node_stats(const state::ChangeSet& changes) {
   if (changes.events.empty() && changes.deleted_environments.empty()) return;
-  const std::lock_guard lock(counters_.mutex);
+  const std::lock_guard lock(node_stats_.mutex);
   for (const ConfigEvent& event : changes.events) {
     if (event.release->revision != event.revision) continue;  // only its gray releases have changed
-    auto& counts = event.release->deleted ? counters_.deletes : counters_.publishes;
+    auto& counts = event.release->deleted ? node_stats_.deletes_by_environment : node_stats_.publishes_by_environment;
     ++counts[event.release->address.environment];
   }
   for (const std::string& name : changes.deleted_environments) {
-    counters_.publishes.erase(name);
-    counters_.deletes.erase(name);
+    node_stats_.publishes_by_environment.erase(name);
+    node_stats_.deletes_by_environment.erase(name);
   }
 }
 

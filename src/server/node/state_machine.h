@@ -14,7 +14,7 @@
 #include "base/async/event_notifier.h"
 #include "model/config_event.h"
 #include "server/identity/user_directory.h"
-#include "server/node/monitoring/counters.h"
+#include "server/node/monitoring/node_stats.h"
 #include "store/consensus/log.h"
 #include "store/encryption/keyring.h"
 #include "store/state/commands/full_disk_commands.h"
@@ -30,10 +30,10 @@ namespace cc::node {
 struct StateUpdate {
   std::vector<view::PackedReleasePtr> releases;      // the changed releases and tombstones, or all releases
   bool full_reload = false;                    // replaces the whole view by `releases`
-  std::shared_ptr<view::ShardLoader> release_parts;  // with `full_reload`, in place of `releases`: only in the first message
+  std::shared_ptr<view::ShardLoader> shard_loader;  // with `full_reload`, in place of `releases`: only in the first message
   std::vector<state::PurgedConfig> purged_configs;  // their tombstones go, after `releases`
   std::optional<Revision> purged_revision;        // PurgeWatermark::revision, if it has changed
-  std::shared_ptr<const ChangedResourceSet> touched;      // by the commits since the last message; null with `full_reload`
+  std::shared_ptr<const ChangedResourceSet> changed_resources;      // by the commits since the last message; null with `full_reload`
   identity::UserDirectoryPtr user_directory;           // set if it has changed
   encryption::KeyringPtr keyring;                    // set if it has changed
   std::shared_ptr<const state::SchemaSet> schemas;  // set if they have changed
@@ -45,7 +45,7 @@ struct StateUpdate {
   Revision revision = 0;
   std::uint32_t command_version = 0;            // version of the commands that the group may use
   std::string cluster_id;               // set when the state belongs to this cluster and may be served
-  std::optional<std::string> timeline;  // State::timeline()
+  std::optional<std::string> timeline_id;  // State::timeline_id()
 };
 using StateUpdatePtr = std::shared_ptr<const StateUpdate>;
 
@@ -56,12 +56,12 @@ class StateMachine final : public consensus::StateMachine {
  public:
   // `commit_notifier` is notified when the state file has new changes. The node gets no cluster id, and so does not
   // serve, until one of the `encryption_keys` decrypts the keyring, or the first decrypts the part for an observer.
-  StateMachine(state::State& state, Counters& counters, EventNotifier& commit_notifier, identity::AuthPolicy policy,
+  StateMachine(state::State& state, NodeStats& node_stats, EventNotifier& commit_notifier, identity::AuthPolicy policy,
                std::vector<std::string> encryption_keys = {})
       : state_(state),
-        counters_(counters),
+        node_stats_(node_stats),
         commit_notifier_(commit_notifier),
-        policy_(std::move(policy)),
+        auth_policy_(std::move(policy)),
         encryption_keys_(std::move(encryption_keys)) {}
 
   // Broadcasts everything that exists now, and from then on every change (nothing while there is no cluster). Call it
@@ -75,14 +75,14 @@ class StateMachine final : public consensus::StateMachine {
 
   AppliedPosition last_applied() const override;
   std::string cluster_id() const override { return state_.position().cluster_id; }
-  CommandVersions command_versions() const override { return {.supported = state_.supported_version(), .active = state_.position().command_version}; }
+  CommandVersions command_versions() const override { return {.supported = state_.supported_command_version(), .active = state_.position().command_version}; }
   Result<std::string> apply(consensus::Index index, std::string_view command) override;
   std::uint64_t running_hash() const override { return state_.running_hash(); }
-  bool is_essential(std::string_view command) const override { return state::is_allowed_on_full_disk(command); }
-  std::optional<std::string> with_leader_time(std::string_view command, Timestamp now) const override {
-    return state::correct_command_time(command, now);
+  bool is_allowed_on_full_disk(std::string_view command) const override { return state::is_allowed_on_full_disk(command); }
+  std::optional<std::string> correct_command_time(std::string_view command, Timestamp now) const override {
+    return state::restamp_command_if_skewed(command, now);
   }
-  std::string origin_suffix(const NodeId& node) const override { return state::encode_proposer(node.text()); }
+  std::string encode_proposer_suffix(const NodeId& node) const override { return state::encode_proposer_suffix(node.text()); }
   Result<std::string> sanitize_observer_command(std::string_view command, const NodeId& observer, Timestamp now) const override {
     return state::sanitize_observer_command(command, observer.text(), now);
   }
@@ -100,15 +100,15 @@ class StateMachine final : public consensus::StateMachine {
   Result<identity::UserDirectoryPtr> read_user_directory(bool full_reload);
   Result<> read_keyring();
   Result<bool> update_keyring(const state::ChangeSet& changes);
-  std::string cluster_id_to_serve() const;
+  std::string visible_cluster_id() const;
   Result<std::shared_ptr<const state::SchemaSet>> read_schemas();
   Result<std::shared_ptr<const NameMappings>> read_mappings();
-  void update_counters(const state::ChangeSet& changes);
+  void update_node_stats(const state::ChangeSet& changes);
 
   state::State& state_;
-  Counters& counters_;
+  NodeStats& node_stats_;
   EventNotifier& commit_notifier_;
-  identity::AuthPolicy policy_;
+  identity::AuthPolicy auth_policy_;
   std::vector<std::string> encryption_keys_;
   mutable std::mutex keyring_mutex_;
   encryption::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_

@@ -22,10 +22,10 @@ class StateMachineFixture : public testing::Test {
   TempDirectory directory_;
   state::CommandFactory commands_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
-  Counters counters_;
+  NodeStats node_stats_;
   EventNotifier commit_notifier_;
   StateMachine state_machine_{
-      *state_, counters_, commit_notifier_, {.token_public_keys = {derive_public_key("a secret that is long enough for tests")}}};
+      *state_, node_stats_, commit_notifier_, {.token_public_keys = {derive_public_key("a secret that is long enough for tests")}}};
 
  private:
   consensus::Index index_ = 0;

@@ -37,46 +37,46 @@ class StateMachineTest : public StateMachineFixture {
 TEST_F(StateMachineTest, TellsIoThreadsOfANewCluster) {
   start_serving(state_machine_);
   EXPECT_THAT(delivered_, testing::ElementsAre(""));
-  deliver(commands_.initialize());
-  EXPECT_THAT(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  deliver(commands_.initialize_cluster());
+  EXPECT_THAT(delivered_.back(), commands_.initialize_cluster().initialize_cluster().cluster_id());
   deliver(commands_.put_user("li"));
   EXPECT_THAT(delivered_.back(), "") << "they know";
 }
 
 TEST_F(StateMachineTest, TellsIoThreadsOfAnExistingCluster) {
-  deliver(commands_.initialize());
+  deliver(commands_.initialize_cluster());
   ASSERT_TRUE(state_machine_.commit());
   start_serving(state_machine_);
-  EXPECT_THAT(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  EXPECT_THAT(delivered_.back(), commands_.initialize_cluster().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, RejectsASecondCluster) {
   start_serving(state_machine_);
-  deliver(commands_.initialize());
-  log::Command second = commands_.initialize();
+  deliver(commands_.initialize_cluster());
+  log::Command second = commands_.initialize_cluster();
   second.mutable_initialize_cluster()->set_cluster_id("another");
   deliver(second);
   EXPECT_THAT(delivered_.back(), "");
   ASSERT_TRUE(state_machine_.commit());
-  EXPECT_EQ(state_machine_.cluster_id(), commands_.initialize().initialize_cluster().cluster_id());
+  EXPECT_EQ(state_machine_.cluster_id(), commands_.initialize_cluster().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, TellsIoThreadsOfTheClusterInASnapshot) {
-  deliver(commands_.initialize());
+  deliver(commands_.initialize_cluster());
   ASSERT_TRUE(state_machine_.commit());
   const Path file = directory_.path() / "snapshot";
   ASSERT_TRUE(state_machine_.begin_snapshot().value()->write(file));
 
   const auto fresh = state::State::open(directory_.path() / "other.db").value();
-  StateMachine other(*fresh, counters_, commit_notifier_, identity::AuthPolicy{});
+  StateMachine other(*fresh, node_stats_, commit_notifier_, identity::AuthPolicy{});
   start_serving(other);
   EXPECT_THAT(delivered_.back(), "");
   ASSERT_TRUE(other.restore(file));
-  EXPECT_EQ(delivered_.back(), commands_.initialize().initialize_cluster().cluster_id());
+  EXPECT_EQ(delivered_.back(), commands_.initialize_cluster().initialize_cluster().cluster_id());
 }
 
 TEST_F(StateMachineTest, BeginsWithAllReleasesInOrderOfKey) {
-  deliver(commands_.initialize());
+  deliver(commands_.initialize_cluster());
   deliver(commands_.publish("dev/shop/default/b", "1", "text"));
   deliver(commands_.publish("dev/shop/default/a", "2", "text"));
   EXPECT_THAT(contents_delivered(), testing::ElementsAre("2", "1"));
@@ -84,12 +84,12 @@ TEST_F(StateMachineTest, BeginsWithAllReleasesInOrderOfKey) {
 
 // A client may read the metrics as soon as it has the response to its publish.
 TEST_F(StateMachineTest, CountsAChangeBeforeReportingIt) {
-  deliver(commands_.initialize());
+  deliver(commands_.initialize_cluster());
   std::uint64_t counted = 0;
   EXPECT_TRUE(state_machine_.start_serving([&](const StateUpdatePtr& message, std::move_only_function<void()>) {
     if (message->releases.empty()) return;
-    const std::lock_guard lock(counters_.mutex);
-    counted = counters_.publishes["dev"];
+    const std::lock_guard lock(node_stats_.mutex);
+    counted = node_stats_.publishes_by_environment["dev"];
   }));
   deliver(commands_.publish("dev/shop/default/a", "x", "text"));
   EXPECT_EQ(counted, 1u);

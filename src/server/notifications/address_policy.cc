@@ -35,7 +35,7 @@ Result<AddressPolicy> parse_address_policy(std::string_view text) {
   return fail(errors::AddressPolicyInvalid{.text = text});
 }
 
-Result<> check_address(AddressPolicy policy, std::string_view address) {
+Result<> check_address_allowed(AddressPolicy policy, std::string_view address) {
   static const IpRanges forbidden = IpRanges::parse(kForbiddenRanges).value();
   static const IpRanges private_ranges = IpRanges::parse(kPrivate).value();
   if (policy == AddressPolicy::unchecked) return {};

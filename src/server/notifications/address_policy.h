@@ -18,6 +18,6 @@ Result<AddressPolicy> parse_address_policy(std::string_view text);  // "public",
 
 // Returns permission_denied, with a solution, if the address is not permitted. Link-local addresses, including the
 // metadata services of clouds, are permitted only with `unchecked`.
-Result<> check_address(AddressPolicy policy, std::string_view address);
+Result<> check_address_allowed(AddressPolicy policy, std::string_view address);
 
 }  // namespace cc::notifications

@@ -42,8 +42,8 @@ ChangedKey redact_changed_key(ChangedKey key, bool is_untyped) {
   const auto can_show = [&](const std::optional<std::string>& value) {
     if (!value) return true;
     if (key.kind == ChangedKey::Kind::moved) return redact_key(*value) == *value;
-    if (key.kind == ChangedKey::Kind::value) return is_safe_to_show(key.key, strip_type_markers(*value));
-    return std::ranges::all_of(key.item_values, [](const FlatKey& part) {
+    if (key.kind == ChangedKey::Kind::value_changed) return is_safe_to_show(key.key, strip_type_markers(*value));
+    return std::ranges::all_of(key.item_values, [](const FlatKeyValue& part) {
       return redact_key(part.key) == part.key && is_safe_to_show(part.key, part.value);
     });
   };
@@ -88,7 +88,7 @@ Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& 
   const AuditRecord& record = change.record;
   // Read for each message, because the config can have become secret.
   TRY(const auto found, feed_.get_config_change(record.target, record.revision, deadline));
-  change.secret = found.secret;
+  change.is_secret = found.secret;
   if (!found.after) return {};
   change.release_number = found.after->number;
   change.comment = found.after->comment;
@@ -97,7 +97,7 @@ Result<> ChangeDescriber::describe_release(ChangeEvent& change, const Deadline& 
   const auto compare = [&] {
     return compare_keys(*found.before, found.after->format, found.after->content.unchecked_bytes());
   };
-  TRY(change.keys, compare_cached(record.revision, record.target, compare));
+  TRY(change.changed_keys, compare_cached(record.revision, record.target, compare));
   return {};
 }
 
@@ -105,13 +105,13 @@ Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& r
                                               const Deadline& deadline) const {
   ProposedChange proposal{.address = config.address.to_string(), .is_deletion = config.remove, .is_new = config.base_release == 0};
   TRY(const auto base, feed_.get_config_change(proposal.address, config.base_revision, deadline));
-  proposal.secret = base.secret || config.masked || config.secret.value_or(false);
-  if (proposal.secret || proposal.is_deletion || !base.after) return proposal;
+  proposal.is_secret = base.secret || config.masked || config.secret.value_or(false);
+  if (proposal.is_secret || proposal.is_deletion || !base.after) return proposal;
   const auto compare = [&]() -> Result<ChangedKeyList> {
     TRY(std::string content, feed_.get_proposed_content(request, proposal.address, kMaxComparedBytes, deadline));
     if (content.empty()) return ChangedKeyList{};
     if (is_encrypted(content)) {
-      TRY(const encryption::KeyringPtr keyring, keyring_());
+      TRY(const encryption::KeyringPtr keyring, get_keyring_());
       if (!keyring) return ChangedKeyList{};
       auto decrypted = keyring->decrypt(proposal.address, content);
       if (!decrypted) return ChangedKeyList{};  // the message is sent anyway
@@ -119,11 +119,11 @@ Result<ProposedChange> ChangeDescriber::describe_proposal(const ChangeRequest& r
     }
     return compare_keys(*base.after, config.format, content);
   };
-  TRY(proposal.keys, compare_cached(request.revision, proposal.address, compare));
+  TRY(proposal.changed_keys, compare_cached(request.revision, proposal.address, compare));
   return proposal;
 }
 
-Result<> ChangeDescriber::describe_request(ChangeEvent& change, const std::string& application,
+Result<> ChangeDescriber::describe_change_request(ChangeEvent& change, const std::string& application,
                                            const Deadline& deadline) const {
   const AuditRecord& record = change.record;
   const auto number = parse_uint(std::string_view(record.target).substr(record.target.find('/') + 1), "number");
@@ -144,22 +144,22 @@ Result<> ChangeDescriber::describe(ChangeEvent& change, const Subscription& subs
   change.emergency = parse_emergency_info(record);
   if (!includes_all_applications(subscription, record)) {
     // The details are also about the other applications.
-    record.before.clear();
-    record.after.clear();
+    record.before_json.clear();
+    record.after_json.clear();
     return {};
   }
   if (!subscription.application.empty() && record.action.starts_with("change_request."))
     restrict_to_application(record, subscription.application);
   const std::lock_guard lock(mutex_);
   if (record.action == AuditAction::change_request_open || record.action == AuditAction::change_request_update) {
-    TRYV(describe_request(change, subscription.application, deadline));
+    TRYV(describe_change_request(change, subscription.application, deadline));
   } else if (record.action == AuditAction::config_delete || creates_release(record)) {
     TRYV(describe_release(change, deadline));
   }
   if (subscription.include_values) return {};
-  std::ranges::for_each(change.keys.items, hide_values);
+  std::ranges::for_each(change.changed_keys.items, hide_values);
   for (ProposedChange& item : change.proposals)
-    std::ranges::for_each(item.keys.items, hide_values);
+    std::ranges::for_each(item.changed_keys.items, hide_values);
   return {};
 }
 

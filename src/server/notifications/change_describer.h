@@ -32,8 +32,8 @@ struct ChangedKeyList {
 // What a change request would do to one config.
 struct ProposedChange {
   std::string address{};
-  bool is_deletion = false, is_new = false, secret = false;
-  ChangedKeyList keys{};
+  bool is_deletion = false, is_new = false, is_secret = false;
+  ChangedKeyList changed_keys{};
 };
 
 struct ChangeEvent {
@@ -48,8 +48,8 @@ struct ChangeEvent {
   // For changes of a config, if the node still has the release:
   ReleaseNumber release_number = 0;  // 0: unknown
   std::optional<ReleaseNumber> rolled_back_from{};
-  bool secret = false;
-  ChangedKeyList keys{};
+  bool is_secret = false;
+  ChangedKeyList changed_keys{};
   // The first configs of a change request that was opened or updated, if it still has these contents.
   std::vector<ProposedChange> proposals{};
 };
@@ -58,9 +58,9 @@ struct ChangeEvent {
 // receivers do not multiply memory and processor time.
 class ChangeDescriber {
  public:
-  // `feed` must outlive the describer. `keyring`: for the contents of change requests, which are stored encrypted.
-  ChangeDescriber(const state::NotificationFeed& feed, std::function<Result<encryption::KeyringPtr>()> keyring)
-      : feed_(feed), keyring_(std::move(keyring)) {}
+  // `feed` must outlive the describer. `get_keyring`: for the contents of change requests, which are stored encrypted.
+  ChangeDescriber(const state::NotificationFeed& feed, std::function<Result<encryption::KeyringPtr>()> get_keyring)
+      : feed_(feed), get_keyring_(std::move(get_keyring)) {}
 
   // Adds what the subscription may get, and removes what it may not. Comparing the keys takes some milliseconds for a
   // large config. Errors are those of reading the state file.
@@ -70,13 +70,13 @@ class ChangeDescriber {
   // These require: mutex_ is held
   Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const;
   // `application`: only its configs; "": all.
-  Result<> describe_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const;
+  Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const;
   Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config, const Deadline& deadline) const;
   Result<ChangedKeyList> compare_cached(Revision revision, const std::string& address,
                                    const std::function<Result<ChangedKeyList>()>& compare) const;
 
   const state::NotificationFeed& feed_;
-  const std::function<Result<encryption::KeyringPtr>()> keyring_;
+  const std::function<Result<encryption::KeyringPtr>()> get_keyring_;
   mutable std::mutex mutex_;
   // The latest comparisons, by revision and key of the config. Guarded by mutex_.
   mutable std::map<std::pair<Revision, std::string>, ChangedKeyList> comparison_cache_;

@@ -34,8 +34,8 @@ void add_keys(json::object& data, const ChangedKeyList& keys) {
 json::array proposals_json(const std::vector<ProposedChange>& proposals) {
   json::array items;
   for (const ProposedChange& item : proposals) {
-    json::object entry{{"key", item.address}, {"delete", item.is_deletion}, {"new", item.is_new}, {"secret", item.secret}};
-    add_keys(entry, item.keys);
+    json::object entry{{"key", item.address}, {"delete", item.is_deletion}, {"new", item.is_new}, {"secret", item.is_secret}};
+    add_keys(entry, item.changed_keys);
     items.push_back(std::move(entry));
   }
   return items;
@@ -44,21 +44,21 @@ json::array proposals_json(const std::vector<ProposedChange>& proposals) {
 void add_config(json::object& data, const ChangeEvent& change) {
   // After a restore, the target is an application: "prod/shop".
   const std::string address = change.record.target + (change.record.action == AuditAction::config_restore ? "//" : "");
-  const AddressParts parts = split_address(address);
+  const ConfigAddressParts parts = split_config_address(address);
   data["environment"] = std::string(parts.environment);
   data["application"] = std::string(parts.application);
   data["cluster"] = std::string(parts.cluster);
   data["name"] = std::string(parts.name);
-  data["secret"] = change.secret;
+  data["secret"] = change.is_secret;
   data["comment"] = change.comment;
   if (change.release_number != 0) data["version"] = change.release_number;
   if (change.rolled_back_from) data["rolled_back_from"] = *change.rolled_back_from;
-  add_keys(data, change.keys);
+  add_keys(data, change.changed_keys);
 }
 
 }  // namespace
 
-std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view id,
+std::string render_cloud_event(const ChangeEvent& change, std::string_view source, std::string_view event_id,
                         std::string_view console_url) {
   const AuditRecord& record = change.record;
   json::object data{{"action", record.action},
@@ -69,17 +69,17 @@ std::string render_cloud_event(const ChangeEvent& change, std::string_view sourc
   if (!change.emergency.reason.empty()) data["reason"] = change.emergency.reason;
   if (record.action.starts_with("config.") || creates_release(record)) add_config(data, change);
   if (!record.action.starts_with("config.")) {
-    json::object details = filter_public_details(record.action, record.after);
+    json::object details = filter_public_details(record.action, record.after_json);
     if (!details.empty()) data["details"] = std::move(details);
   }
   if (!change.proposals.empty()) data["proposed"] = proposals_json(change.proposals);
   if (const std::string url = build_console_link(record, console_url); !url.empty()) data["url"] = url;
   return json::serialize(json::object{{"specversion", "1.0"},
-                                      {"id", id},
+                                      {"id", event_id},
                                       {"source", source},
                                       {"type", "config-center." + record.action},
                                       {"subject", record.target},
-                                      {"time", format_time(record.time)},
+                                      {"time", format_timestamp(record.time)},
                                       {"datacontenttype", "application/json"},
                                       {"data", std::move(data)}});
 }

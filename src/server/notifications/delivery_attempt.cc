@@ -60,7 +60,7 @@ std::string actuator_url(const std::string& address, std::string_view endpoint) 
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription) {
   if (keyring == nullptr) return fail(errors::ReceiverKeysNotReady{});
   Receiver receiver{.receiver_type = subscription.receiver_type, .language = subscription.language, .address = {}, .secret = {}};
-  TRY(auto address, keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.address));
+  TRY(auto address, keyring->decrypt(receiver_encryption_context(subscription.name, "address"), subscription.receiver_address));
   receiver.address = std::move(address.content);
   if (subscription.secret.empty()) return receiver;
   TRY(auto secret, keyring->decrypt(receiver_encryption_context(subscription.name, "secret"), subscription.secret));
@@ -68,12 +68,12 @@ Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subs
   return receiver;
 }
 
-std::string encrypt_address(const encryption::Keyring& keyring, std::string_view subscription, std::string_view address) {
-  return keyring.encrypt(receiver_encryption_context(subscription, "address"), address);
+std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view address) {
+  return keyring.encrypt(receiver_encryption_context(subscription_name, "address"), address);
 }
 
-std::string encrypt_secret(const encryption::Keyring& keyring, std::string_view subscription, std::string_view secret) {
-  return keyring.encrypt(receiver_encryption_context(subscription, "secret"), secret);
+std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view secret) {
+  return keyring.encrypt(receiver_encryption_context(subscription_name, "secret"), secret);
 }
 
 Result<> validate_receiver(const Options& options, const Receiver& receiver) {
@@ -90,18 +90,18 @@ Result<> validate_receiver(const Options& options, const Receiver& receiver) {
   return receiver.receiver_type == ReceiverType::webhook ? validate_webhook_secret(receiver.secret) : Result<>();
 }
 
-std::string redact_address(ReceiverType receiver_type, const std::string& address) {
+std::string redact_receiver_address(ReceiverType receiver_type, const std::string& address) {
   if (receiver_type == ReceiverType::email) return address;
   return url_origin(address) + "/…";
 }
 
-Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& id,
+Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
                                        const std::stop_token& stop) {
   const Timestamp now = clock_.wall_time();
   PostRequest post{.url = receiver.address, .headers = {{"Content-Type", "application/json; charset=utf-8"}}, .body = {}};
   if (receiver.receiver_type == ReceiverType::webhook) {
-    post.body = render_cloud_event(changes.front(), "config-center:" + cluster_id_, id, options_.console_url);
-    post.headers = sign_webhook(receiver.secret, id, now, post.body);
+    post.body = render_cloud_event(changes.front(), "config-center:" + cluster_id_, message_id, options_.console_url);
+    post.headers = sign_webhook(receiver.secret, message_id, now, post.body);
     post.headers.emplace_back("Content-Type", "application/cloudevents+json; charset=utf-8");
     return client_.post(post, stop);
   }
@@ -122,8 +122,8 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
     return client_.send_mail(options_.mail_server,
                           {.from = options_.mail_from,
                            .to = recipients,
-                           .text = render_mail(text, receiver.language, options_.mail_from,
-                                             fmt::format("{}", fmt::join(recipients, ", ")), id, now)},
+                           .raw_message = render_mail(text, receiver.language, options_.mail_from,
+                                             fmt::format("{}", fmt::join(recipients, ", ")), message_id, now)},
                           stop);
   }
   if (receiver.receiver_type == ReceiverType::slack) post.body = render_slack_body(text, receiver.language);
@@ -140,10 +140,10 @@ Result<OutboundResponse> MessageSender::deliver(const Receiver& receiver, std::s
   return client_.post(post, stop);
 }
 
-DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& id,
+DeliveryAttempt MessageSender::send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
                      const std::stop_token& stop) {
   const SteadyTime started_at = clock_.now();
-  const auto response = deliver(receiver, changes, id, stop);
+  const auto response = deliver(receiver, changes, message_id, stop);
   DeliveryAttempt attempt{.outcome = {}, .duration = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at)};
   if (response) {
     attempt.outcome = classify_response(receiver.receiver_type, *response);

@@ -21,19 +21,19 @@ namespace cc::notifications {
 // The receiver of a subscription, with decrypted address and secret.
 struct Receiver {
   ReceiverType receiver_type = ReceiverType::webhook;
-  Language language = Language::english;
+  NotificationLanguage language = NotificationLanguage::english;
   std::string address{}, secret{};
 };
 // Returns corruption if they cannot be decrypted.
 Result<Receiver> decrypt_receiver(const encryption::Keyring* keyring, const Subscription& subscription);
 // The encrypted form in the state. The same text of the same subscription always gives the same bytes.
-std::string encrypt_address(const encryption::Keyring& keyring, std::string_view subscription, std::string_view address);
-std::string encrypt_secret(const encryption::Keyring& keyring, std::string_view subscription, std::string_view secret);
+std::string encrypt_receiver_address(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view address);
+std::string encrypt_receiver_secret(const encryption::Keyring& keyring, std::string_view subscription_name, std::string_view secret);
 
 // Returns invalid_argument with the required format if the address or the secret is invalid for the message form.
 Result<> validate_receiver(const Options& options, const Receiver& receiver);
 // The address without parts that can be secret.
-std::string redact_address(ReceiverType receiver_type, const std::string& address);
+std::string redact_receiver_address(ReceiverType receiver_type, const std::string& address);
 
 struct DeliveryAttempt {
   DeliveryOutcome outcome;
@@ -50,12 +50,12 @@ class MessageSender {
   MessageSender(const Options& options, std::string cluster_id, const Clock& clock)
       : options_(options), cluster_id_(std::move(cluster_id)), clock_(clock), client_(options.outbound) {}
 
-  // `id` identifies the message, and is the same for all attempts.
-  DeliveryAttempt send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& id,
+  // `message_id` identifies the message, and is the same for all attempts.
+  DeliveryAttempt send(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
                const std::stop_token& stop);
 
  private:
-  Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& id,
+  Result<OutboundResponse> deliver(const Receiver& receiver, std::span<const ChangeEvent> changes, const std::string& message_id,
                                  const std::stop_token& stop);
 
   const Options& options_;

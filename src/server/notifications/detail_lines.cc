@@ -25,8 +25,8 @@ constexpr auto kMembersWithoutLine = std::to_array<std::string_view>(
      "rolled_back_from", "secret", "size", "status", "text", "thread", "title", "version", "weakened", "why"});
 
 // The beginning of a list or of the values of an object.
-std::string format_value(const json::value& value, Language language) {
-  const bool chinese = language == Language::chinese;
+std::string format_value(const json::value& value, NotificationLanguage language) {
+  const bool chinese = language == NotificationLanguage::chinese;
   if (value.is_string()) return to_single_line(std::string(value.get_string()));
   if (value.is_bool()) return value.get_bool() ? (chinese ? "是" : "yes") : (chinese ? "否" : "no");
   std::string text;
@@ -43,22 +43,22 @@ std::string format_value(const json::value& value, Language language) {
 }
 
 // Audit records leave out members that are 0, false or empty. `other`: the value on the other side of the change.
-std::string text_or_none(const json::value* value, const json::value& other, Language language) {
+std::string text_or_none(const json::value* value, const json::value& other, NotificationLanguage language) {
   std::string text = value != nullptr    ? format_value(*value, language)
                      : other.is_number() ? "0"
                      : other.is_bool()   ? format_value(false, language)
                                          : "";
   if (!text.empty()) return text;
-  return language == Language::chinese ? "无" : "none";
+  return language == NotificationLanguage::chinese ? "无" : "none";
 }
 
-std::string format_labeled(std::string_view member, const std::string& text, Language language) {
-  return field_label(member, language) + (language == Language::chinese ? "：" : ": ") + text;
+std::string format_labeled(std::string_view member, const std::string& text, NotificationLanguage language) {
+  return field_label(member, language) + (language == NotificationLanguage::chinese ? "：" : ": ") + text;
 }
 
 // "approvals: 1 of 2". requires: `details` has the member
-std::string member_line(const json::object& details, std::string_view member, Language language) {
-  const bool chinese = language == Language::chinese;
+std::string member_line(const json::object& details, std::string_view member, NotificationLanguage language) {
+  const bool chinese = language == NotificationLanguage::chinese;
   std::string text = format_value(details.at(member), language);
   if (const json::value* const needed = details.if_contains("approvals_needed");
       needed != nullptr && member == "approvals")
@@ -72,21 +72,21 @@ std::string member_line(const json::object& details, std::string_view member, La
 }
 
 bool has_line(const ChangeEvent& change, std::string_view member) {
-  if (member == "applications" && change.record.after.contains(R"("configs":[)")) return false;
+  if (member == "applications" && change.record.after_json.contains(R"("configs":[)")) return false;
   if (member == "configs" && !change.proposals.empty()) return false;
   return std::ranges::find(kMembersWithoutLine, member) == kMembersWithoutLine.end();
 }
 
 // Of an object that existed before, only what has changed. A gray release always has its name and percentage.
-Lines member_lines(const ChangeEvent& change, Language language) {
+Lines member_lines(const ChangeEvent& change, NotificationLanguage language) {
   const AuditRecord& record = change.record;
   const bool is_gray_change = record.action == AuditAction::gray_change;
   const bool compares =
       is_gray_change || (record.action.ends_with(".update") && !record.action.starts_with("change_request."));
-  const json::object before = compares ? filter_public_details(record.action, record.before) : json::object();
+  const json::object before = compares ? filter_public_details(record.action, record.before_json) : json::object();
   const bool removes = record.action == AuditAction::grant_revoke || record.action == AuditAction::team_revoke ||
                        record.action == AuditAction::team_remove_member;
-  const json::object after = filter_public_details(record.action, removes ? record.before : record.after);
+  const json::object after = filter_public_details(record.action, removes ? record.before_json : record.after_json);
   Lines lines;
   const auto add_change = [&](std::string_view member, const json::value& any) {
     const std::string from = text_or_none(before.if_contains(member), any, language);
@@ -112,9 +112,9 @@ Lines member_lines(const ChangeEvent& change, Language language) {
   return lines;
 }
 
-Lines failure_lines(const AuditRecord& record, Language language) {
-  const bool chinese = language == Language::chinese;
-  const json::object details = filter_public_details(record.action, record.after);
+Lines failure_lines(const AuditRecord& record, NotificationLanguage language) {
+  const bool chinese = language == NotificationLanguage::chinese;
+  const json::object details = filter_public_details(record.action, record.after_json);
   Lines lines;
   if (details.contains("inconclusive")) {
     lines.emplace_back(chinese ? "证据不充分：它来自匿名调用方，或者仅来自使用该共享配置的一个应用"
@@ -138,33 +138,33 @@ std::string key_line(const ChangedKey& key) {
   return fmt::format("{}: {} → {}", name, *key.before, *key.after);
 }
 
-std::string proposal_line(const ProposedChange& proposal, Language language) {
-  const bool chinese = language == Language::chinese;
+std::string proposal_line(const ProposedChange& proposal, NotificationLanguage language) {
+  const bool chinese = language == NotificationLanguage::chinese;
   std::string key = to_single_line(proposal.address);
   if (proposal.is_deletion) return key + (chinese ? "（删除）" : " (delete)");
   if (proposal.is_new) return key + (chinese ? "（新建）" : " (new)");
-  if (proposal.secret) return key + (chinese ? "（机密）" : " (secret)");
+  if (proposal.is_secret) return key + (chinese ? "（机密）" : " (secret)");
   return key;
 }
 
 // Each config with its first keys, so that about as many keys are shown as for one config.
-Lines proposal_lines(const ChangeEvent& change, Language language) {
+Lines proposal_lines(const ChangeEvent& change, NotificationLanguage language) {
   constexpr std::size_t kMaxKeysPerProposal = 3;
   Lines lines;
   for (ProposedChange item : change.proposals) {
-    if (change.proposals.size() > 1 && item.keys.items.size() > kMaxKeysPerProposal) {
-      item.keys.omitted_count += item.keys.items.size() - kMaxKeysPerProposal;
-      item.keys.items.resize(kMaxKeysPerProposal);
+    if (change.proposals.size() > 1 && item.changed_keys.items.size() > kMaxKeysPerProposal) {
+      item.changed_keys.omitted_count += item.changed_keys.items.size() - kMaxKeysPerProposal;
+      item.changed_keys.items.resize(kMaxKeysPerProposal);
     }
     lines.push_back(proposal_line(item, language));
-    std::ranges::move(format_key_lines(item.keys, language), std::back_inserter(lines));
+    std::ranges::move(format_key_lines(item.changed_keys, language), std::back_inserter(lines));
   }
-  const json::object details = filter_public_details(change.record.action, change.record.after);
+  const json::object details = filter_public_details(change.record.action, change.record.after_json);
   const json::value* const configs = details.if_contains("configs");
   const std::size_t total = configs != nullptr && configs->is_array() ? configs->get_array().size() : 0;
   if (total > change.proposals.size()) {
     const std::size_t more = total - change.proposals.size();
-    lines.push_back(language == Language::chinese ? fmt::format("… 另有 {} 个配置", more)
+    lines.push_back(language == NotificationLanguage::chinese ? fmt::format("… 另有 {} 个配置", more)
                                                   : fmt::format("… and {} more of {} configs", more, total));
   }
   return lines;
@@ -172,25 +172,25 @@ Lines proposal_lines(const ChangeEvent& change, Language language) {
 
 }  // namespace
 
-std::vector<std::string> format_detail_lines(const ChangeEvent& change, Language language) {
+std::vector<std::string> format_detail_lines(const ChangeEvent& change, NotificationLanguage language) {
   if (change.record.action == AuditAction::release_fail) return failure_lines(change.record, language);
   // The gray releases of one commit have the same members. Those of other targets differ.
   const bool has_members = change.record_count == 1 || change.record.action.starts_with("gray.");
   Lines lines = has_members ? member_lines(change, language) : Lines();
-  std::ranges::move(change.proposals.empty() ? format_key_lines(change.keys, language) : proposal_lines(change, language),
+  std::ranges::move(change.proposals.empty() ? format_key_lines(change.changed_keys, language) : proposal_lines(change, language),
                     std::back_inserter(lines));
   return lines;
 }
 
-std::vector<std::string> format_key_lines(const ChangedKeyList& keys, Language language) {
+std::vector<std::string> format_key_lines(const ChangedKeyList& keys, NotificationLanguage language) {
   Lines lines;
   std::ranges::transform(keys.items, std::back_inserter(lines), key_line);
   if (keys.omitted_count != 0) lines.push_back(format_omitted_count(keys.omitted_count, language));
   return lines;
 }
 
-std::string format_omitted_count(std::size_t count, Language language) {
-  return language == Language::chinese ? fmt::format("… 另有 {} 项", count) : fmt::format("… and {} more", count);
+std::string format_omitted_count(std::size_t count, NotificationLanguage language) {
+  return language == NotificationLanguage::chinese ? fmt::format("… 另有 {} 项", count) : fmt::format("… and {} more", count);
 }
 
 std::string to_single_line(std::string text, std::size_t max_bytes) {

@@ -59,20 +59,20 @@ milliseconds backoff_delay(std::uint64_t attempts) {
 }
 
 bool should_deliver(const Subscription& subscription, const AuditRecord& record) {
-  return (subscription.end_position == 0 || record.id <= subscription.end_position) && matches_subscription(subscription, record);
+  return (subscription.final_audit_id == 0 || record.id <= subscription.final_audit_id) && matches_subscription(subscription, record);
 }
 
-Delivery make_delivery(const Message& message, const DeliveryAttempt& attempt, std::uint64_t attempts, Timestamp now) {
+NotificationDelivery make_delivery(const Message& message, const DeliveryAttempt& attempt, std::uint64_t attempts, Timestamp now) {
   const AuditRecord& first = message.changes.front().record;
   return {.first_audit_id = first.id,
           .last_audit_id = message.last_record_id,
           .change_count = message.record_count,
           .action = first.action,
           .target = first.target,
-          .state = attempt.is_accepted() ? Delivery::State::delivered : Delivery::State::failed,
+          .state = attempt.is_accepted() ? NotificationDelivery::State::delivered : NotificationDelivery::State::failed,
           .time = now,
-          .attempts = attempts,
-          .status = attempt.http_status,
+          .attempt_count = attempts,
+          .status_code = attempt.http_status,
           .duration = attempt.duration,
           .response = attempt.response_excerpt};
 }
@@ -88,7 +88,7 @@ Dispatcher::Dispatcher(Options options, Dependencies dependencies, const Clock& 
 Dispatcher::~Dispatcher() = default;
 
 Dispatcher::Stats Dispatcher::stats() const {
-  return {.delivered = delivered_, .failed_attempts = failed_attempts_, .abandoned = abandoned_, .failing_receivers = failing_receivers_};
+  return {.delivered_count = delivered_count_, .failed_attempt_count = failed_attempt_count_, .abandoned_count = abandoned_count_, .failing_receiver_count = failing_receiver_count_};
 }
 
 Deadline Dispatcher::read_deadline(const std::stop_token& stop) const {
@@ -107,22 +107,22 @@ void Dispatcher::run(const std::stop_token& stop) {
       kNotificationsLog.warn("notifications cannot be sent; retrying", {{"reason", result.error()}});
     channels_.clear();  // the next attempt continues with the positions in the state
     orphaned_runs_.clear();
-    failing_receivers_ = 0;
+    failing_receiver_count_ = 0;
     backoff.wait(stop);
   }
 }
 
 Result<> Dispatcher::dispatch_loop(const std::stop_token& stop) {
-  while ((cluster_id_ = dependencies_.cluster_id()).empty()) {
+  while ((cluster_id_ = dependencies_.get_cluster_id()).empty()) {
     if (stop.stop_requested()) return {};
     interruptible_sleep(100ms, stop);
   }
   TRYV(dependencies_.catch_up(stop));
   generation_ = {};
-  TRY(read_position_, feed_.latest_audit_id(read_deadline(stop)));
+  TRY(read_position_, feed_.read_latest_audit_id(read_deadline(stop)));
   while (!stop.stop_requested()) {
     // Before the state is read, so that commits during the reading are not missed.
-    const std::uint64_t commit_count = dependencies_.commit_notifier.count();
+    const std::uint64_t commit_count = dependencies_.commit_notifier.notification_count();
     TRYV(sync_subscriptions(stop));
     TRYV(read_records(stop));
     collect_runs();
@@ -149,13 +149,13 @@ milliseconds Dispatcher::next_poll_delay() const {
 }
 
 Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
-  TRY(const auto generation, feed_.generation(read_deadline(stop)));
+  TRY(const auto generation, feed_.read_subscriptions_generation(read_deadline(stop)));
   if (generation == generation_) return {};
   std::vector<Subscription> subscriptions;
   encryption::KeyringPtr keyring;
-  if (generation.count != 0) {
+  if (generation.subscription_count != 0) {
     TRY(subscriptions, feed_.list_subscriptions(read_deadline(stop)));
-    TRY(keyring, dependencies_.keyring());
+    TRY(keyring, dependencies_.get_keyring());
   }
   for (auto it = channels_.begin(); it != channels_.end();) {
     const auto& [name, channel] = *it;
@@ -164,13 +164,13 @@ Result<> Dispatcher::sync_subscriptions(const std::stop_token& stop) {
       ++it;
       continue;
     }
-    it->second.cancel.request_stop();
+    it->second.stop_source.request_stop();
     if (it->second.active_run.valid()) orphaned_runs_.push_back(std::move(it->second.active_run));
     it = channels_.erase(it);
   }
   // The records are read once for all channels, from the lowest position.
   for (Subscription& subscription : subscriptions) {
-    if (!channels_.contains(subscription.name)) read_position_ = std::min(read_position_, subscription.audit_position);
+    if (!channels_.contains(subscription.name)) read_position_ = std::min(read_position_, subscription.last_processed_audit_id);
     update_channel(std::move(subscription), keyring.get());
   }
   generation_ = generation;
@@ -183,11 +183,11 @@ void Dispatcher::update_channel(Subscription subscription, const encryption::Key
   const auto known = channels_.find(subscription.name);
   if (known == channels_.end()) {
     const std::string name = subscription.name;
-    const std::uint64_t position = subscription.audit_position;
-    const std::uint64_t attempts = subscription.failure.attempts;
+    const std::uint64_t position = subscription.last_processed_audit_id;
+    const std::uint64_t attempts = subscription.failure.attempt_count;
     channels_.emplace(name, Channel{.subscription = std::move(subscription),
                                     .receiver = std::move(receiver),
-                                    .server = std::move(server),
+                                    .receiver_server = std::move(server),
                                     .retry_requested = true,
                                     .active_run = {},
                                     .deliveries = {},
@@ -199,26 +199,26 @@ void Dispatcher::update_channel(Subscription subscription, const encryption::Key
   Channel& channel = known->second;
   if (channel.subscription.revision == subscription.revision) return;
   // The position in the memory of this leader is newer than the recorded one.
-  subscription.audit_position = std::max(subscription.audit_position, channel.subscription.audit_position);
+  subscription.last_processed_audit_id = std::max(subscription.last_processed_audit_id, channel.subscription.last_processed_audit_id);
   subscription.failure = channel.subscription.failure;
   channel.subscription = std::move(subscription);
   channel.receiver = std::move(receiver);
-  channel.server = std::move(server);
+  channel.receiver_server = std::move(server);
   channel.retry_requested = true;
   channel.next_run_at = {};  // the changed receiver can accept messages now
 }
 
 Result<> Dispatcher::read_records(const std::stop_token& stop) {
   if (channels_.empty()) {
-    TRY(read_position_, feed_.latest_audit_id(read_deadline(stop)));
+    TRY(read_position_, feed_.read_latest_audit_id(read_deadline(stop)));
     return {};
   }
   for (bool reached_end = false; !reached_end && !stop.stop_requested();) {
-    TRY(const auto changes, feed_.read_changes(read_position_, kRecordBatchSize, read_deadline(stop)));
+    TRY(const auto changes, feed_.read_audit_batch(read_position_, kRecordBatchSize, read_deadline(stop)));
     reached_end = changes.caught_up;
     for (auto& [name, channel] : channels_) {
       if (channel.has_pending || channel.active_run.valid()) continue;  // a running thread reports its own position
-      std::uint64_t& position = channel.subscription.audit_position;
+      std::uint64_t& position = channel.subscription.last_processed_audit_id;
       for (const AuditRecord& audit_record : changes.records) {
         if (audit_record.id > position && should_deliver(channel.subscription, audit_record)) {
           channel.has_pending = true;
@@ -242,9 +242,9 @@ void Dispatcher::start_runs(const std::stop_token& stop) {
   if (due.empty()) return;
   std::ranges::sort(due, {}, [](const Channel* item) { return item->next_run_at; });  // the longest wait first
   const auto to_run = [](const Channel& channel) {
-    return RunLimiter::Run{.server = channel.server,
+    return RunLimiter::Run{.server = channel.receiver_server,
                          .application = channel.subscription.application,
-                         .failing = channel.subscription.failure.attempts != 0};
+                         .is_failing = channel.subscription.failure.attempt_count != 0};
   };
   RunLimiter limit(max_runs_ - std::min(max_runs_, orphaned_runs_.size()));
   for (const auto& [name, channel] : channels_) {
@@ -267,7 +267,7 @@ void Dispatcher::start_run(Channel& channel, const std::stop_token& stop) {
   const RetryBound retry_bound = channel.retry_requested ? RetryBound(channel.recorded_position) : std::nullopt;
   try {
     channel.active_run = std::async(std::launch::async, [this, subscription = channel.subscription, receiver = *channel.receiver,
-                                                      retry_bound, stop, cancel = channel.cancel] {
+                                                      retry_bound, stop, cancel = channel.stop_source] {
       std::stop_source source = cancel;
       const std::stop_callback at_stop(stop, [&source] { source.request_stop(); });
       return execute_run(subscription, receiver, retry_bound, cancel.get_token());
@@ -288,25 +288,25 @@ void Dispatcher::collect_runs() {
       apply_run_result(channel, channel.active_run.get());
   }
   std::erase_if(orphaned_runs_, [](const auto& item) { return item.wait_for(0s) == std::future_status::ready; });
-  failing_receivers_ = static_cast<std::uint64_t>(std::ranges::count_if(
-      channels_, [](const auto& item) { return item.second.subscription.failure.attempts != 0; }));
+  failing_receiver_count_ = static_cast<std::uint64_t>(std::ranges::count_if(
+      channels_, [](const auto& item) { return item.second.subscription.failure.attempt_count != 0; }));
 }
 
 void Dispatcher::apply_run_result(Channel& channel, RunResult run) {
   Subscription& subscription = channel.subscription;
-  const bool was_failing = subscription.failure.attempts != 0, is_failing = run.failure.attempts != 0;
+  const bool was_failing = subscription.failure.attempt_count != 0, is_failing = run.failure.attempt_count != 0;
   if (is_failing && !was_failing) {
     kNotificationsLog.warn("a receiver does not accept notifications; retrying",
                            {{"subscription", subscription.name}, {"reason", run.failure.reason}});
   }
   if (was_failing && !is_failing && !run.deliveries.empty() &&
-      run.deliveries.back().state == Delivery::State::delivered)
+      run.deliveries.back().state == NotificationDelivery::State::delivered)
     kNotificationsLog.info("a receiver accepts notifications again", {{"subscription", subscription.name}});
-  subscription.audit_position = std::max(subscription.audit_position, run.position);
+  subscription.last_processed_audit_id = std::max(subscription.last_processed_audit_id, run.position);
   subscription.failure = std::move(run.failure);
   if (run.failing_delivery || !is_failing) channel.failing_delivery = std::move(run.failing_delivery);  // otherwise there was no attempt
   if (run.is_manual_retry && is_failing) channel.recorded_attempts = 0;              // the user gets the result soon
-  channel.has_pending = !run.reached_end || subscription.audit_position < read_position_;
+  channel.has_pending = !run.reached_end || subscription.last_processed_audit_id < read_position_;
   channel.next_run_at = clock_.now() + (channel.retry_requested ? 0ms : run.next_delay);  // a retry was requested in the meantime
   std::ranges::move(run.deliveries, std::back_inserter(channel.deliveries));
   trim_deliveries(channel);
@@ -316,23 +316,23 @@ void Dispatcher::apply_run_result(Channel& channel, RunResult run) {
 // again.
 void Dispatcher::trim_deliveries(Channel& channel) {
   std::size_t delivered = 0, failed = 0;
-  std::vector<Delivery> retained;
-  for (Delivery& delivery : channel.deliveries | std::views::reverse) {
-    std::size_t& count = delivery.state == Delivery::State::delivered ? delivered : failed;
+  std::vector<NotificationDelivery> retained;
+  for (NotificationDelivery& delivery : channel.deliveries | std::views::reverse) {
+    std::size_t& count = delivery.state == NotificationDelivery::State::delivered ? delivered : failed;
     if (delivery.first_audit_id <= channel.recorded_position || ++count <= kMaxRecorded) retained.push_back(std::move(delivery));
   }
   std::ranges::reverse(retained);
   channel.deliveries = std::move(retained);
 }
 
-bool Dispatcher::should_record(const Channel& channel, SteadyTime now) const {
+bool Dispatcher::should_record_progress(const Channel& channel, SteadyTime now) const {
   const Subscription& subscription = channel.subscription;
-  const std::uint64_t attempts = subscription.failure.attempts, recorded = channel.recorded_attempts;
+  const std::uint64_t attempts = subscription.failure.attempt_count, recorded = channel.recorded_attempts;
   const bool failure_changed = attempts == 0 ? recorded != 0 : attempts >= 2 * recorded;
   if (!channel.deliveries.empty() || failure_changed) return true;
-  if (subscription.end_position != 0 && subscription.audit_position >= subscription.end_position) return true;  // then it is deleted
-  const std::uint64_t moved = subscription.audit_position - channel.recorded_position;
-  const bool has_progress = moved != 0 || subscription.failure.attempts != 0;
+  if (subscription.final_audit_id != 0 && subscription.last_processed_audit_id >= subscription.final_audit_id) return true;  // then it is deleted
+  const std::uint64_t moved = subscription.last_processed_audit_id - channel.recorded_position;
+  const bool has_progress = moved != 0 || subscription.failure.attempt_count != 0;
   return moved >= kMaxUnrecordedRecords || (has_progress && now - channel.recorded_at >= kMaxUnrecordedAge);
 }
 
@@ -341,7 +341,7 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
   if (!is_final && now - last_recorded_at_ < kMinRecordInterval) return;
   std::vector<const Channel*> candidates;
   for (const auto& [name, channel] : channels_) {
-    if (should_record(channel, now)) candidates.push_back(&channel);
+    if (should_record_progress(channel, now)) candidates.push_back(&channel);
   }
   // First those with few results and a long wait, so that busy subscriptions do not keep others out of the entry.
   std::ranges::sort(candidates, {}, [now](const Channel* item) {
@@ -354,9 +354,9 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
     const Channel& channel = *item;
     results += channel.deliveries.size() + 1;
     const Subscription& subscription = channel.subscription;
-    progress.push_back({.subscription = subscription.name,
+    progress.push_back({.subscription_name = subscription.name,
                    .created_revision = subscription.create_revision,
-                   .position = subscription.audit_position,
+                   .position = subscription.last_processed_audit_id,
                    .deliveries = channel.deliveries,
                    .failure = subscription.failure});
     if (channel.failing_delivery) progress.back().deliveries.push_back(*channel.failing_delivery);
@@ -370,17 +370,17 @@ void Dispatcher::flush_progress(const std::stop_token& stop, bool is_final) {
     return;
   }
   for (const SubscriptionProgress& item : progress) {
-    Channel& channel = channels_.at(item.subscription);
+    Channel& channel = channels_.at(item.subscription_name);
     channel.deliveries.clear();
     channel.recorded_position = item.position;
-    channel.recorded_attempts = item.failure.attempts;
+    channel.recorded_attempts = item.failure.attempt_count;
     channel.recorded_at = now;
   }
 }
 
 Dispatcher::RunResult Dispatcher::execute_run(const Subscription& subscription, const Receiver& receiver,
                                             RetryBound retry_bound, const std::stop_token& stop) {
-  RunResult run{.position = subscription.audit_position,
+  RunResult run{.position = subscription.last_processed_audit_id,
           .is_manual_retry = retry_bound.has_value(),
           .deliveries = {},
           .failure = subscription.failure};
@@ -404,26 +404,26 @@ Dispatcher::RunResult Dispatcher::execute_run(const Subscription& subscription, 
   return run;
 }
 
-Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription& subscription, std::uint64_t after,
-                                                              std::uint64_t last, const std::stop_token& stop) const {
+Result<Dispatcher::PendingMessages> Dispatcher::read_messages(const Subscription& subscription, std::uint64_t after_record_id,
+                                                              std::uint64_t last_record_id, const std::stop_token& stop) const {
   MessageBatch batch(message_limits(subscription.receiver_type).max_commits);
-  PendingMessages pending{.last_record_id = after};
+  PendingMessages pending{.last_record_id = after_record_id};
   for (bool is_full = false; !is_full && !pending.reached_end;) {
-    const auto limit = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordBatchSize, last - pending.last_record_id));
-    TRY(auto read, feed_.read_changes(pending.last_record_id, limit, read_deadline(stop)));
+    const auto limit = static_cast<std::size_t>(std::min<std::uint64_t>(kRecordBatchSize, last_record_id - pending.last_record_id));
+    TRY(auto read, feed_.read_audit_batch(pending.last_record_id, limit, read_deadline(stop)));
     for (AuditRecord& audit_record : read.records) {
       const std::uint64_t id = audit_record.id;
-      is_full = id <= last && should_deliver(subscription, audit_record) && !batch.try_add(std::move(audit_record));
+      is_full = id <= last_record_id && should_deliver(subscription, audit_record) && !batch.try_add(std::move(audit_record));
       if (is_full) break;
       pending.last_record_id = id;
     }
-    pending.reached_end = !is_full && (read.caught_up || pending.last_record_id >= last);
+    pending.reached_end = !is_full && (read.caught_up || pending.last_record_id >= last_record_id);
   }
   pending.messages = std::move(batch.messages());
   return pending;
 }
 
-Result<> Dispatcher::describe(Message& message, const Subscription& subscription, const Deadline& deadline) const {
+Result<> Dispatcher::describe_changes(Message& message, const Subscription& subscription, const Deadline& deadline) const {
   if (subscription.receiver_type == ReceiverType::spring_refresh || subscription.receiver_type == ReceiverType::spring_bus_refresh) {
     message.changes.resize(1);  // the request contains no details
     message.changes.shrink_to_fit();
@@ -453,27 +453,27 @@ Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscr
   for (Message& message : pending.messages) {
     if (stop.stop_requested()) return {};
     const std::uint64_t first = message.changes.front().record.id;
-    TRYV(describe(message, subscription, read_deadline(stop)));
+    TRYV(describe_changes(message, subscription, read_deadline(stop)));
     const DeliveryAttempt attempt = sender.send(receiver, message.changes, message_id(first), stop);
-    const std::uint64_t attempts = run.failure.attempts + 1;
+    const std::uint64_t attempts = run.failure.attempt_count + 1;
     if (!attempt.is_accepted()) {
       if (stop.stop_requested()) return {};
-      ++failed_attempts_;
-      const Timestamp since = run.failure.attempts == 0 ? clock_.wall_time() : run.failure.since;
-      run.failure = {.attempts = attempts, .since = since, .reason = attempt.response_excerpt};
+      ++failed_attempt_count_;
+      const Timestamp since = run.failure.attempt_count == 0 ? clock_.wall_time() : run.failure.first_failed_at;
+      run.failure = {.attempt_count = attempts, .first_failed_at = since, .reason = attempt.response_excerpt};
       if (attempt.http_status != 0) run.failure.reason = fmt::format("{}: {}", attempt.http_status, attempt.response_excerpt);
       TRY(const bool give_up, should_give_up(attempt, first, read_deadline(stop)));
       if (!give_up) {
         run.failing_delivery = make_delivery(message, attempt, attempts, clock_.wall_time());
-        run.failing_delivery->state = Delivery::State::waiting;
+        run.failing_delivery->state = NotificationDelivery::State::waiting;
         run.next_delay = std::max<milliseconds>(backoff_delay(attempts), attempt.outcome.retry_after);
         return {};
       }
-      ++abandoned_;
+      ++abandoned_count_;
       kNotificationsLog.error("a notification has failed and is not retried",
                               {{"subscription", subscription.name}, {"reason", run.failure.reason}});
     } else {
-      ++delivered_;
+      ++delivered_count_;
     }
     run.failure = {};
     run.failing_delivery.reset();
@@ -494,22 +494,22 @@ Result<> Dispatcher::send_next(MessageSender& sender, const Subscription& subscr
 Result<> Dispatcher::resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver,
                                     std::uint64_t last_record_id, RunResult& run, const std::stop_token& stop) {
   TRY(const auto waiting, feed_.list_pending_deliveries(subscription.name, read_deadline(stop)));
-  for (const Delivery& before : waiting) {
+  for (const NotificationDelivery& before : waiting) {
     if (stop.stop_requested() || before.first_audit_id > last_record_id) return {};  // they are ordered
     TRY(PendingMessages pending, read_messages(subscription, before.first_audit_id - 1, before.last_audit_id, stop));
     DeliveryAttempt attempt{.outcome = {}, .response_excerpt = "its audit records were deleted, or no longer match the subscription"};
     if (!pending.messages.empty()) {
       Message& message = pending.messages.front();
-      TRYV(describe(message, subscription, read_deadline(stop)));
+      TRYV(describe_changes(message, subscription, read_deadline(stop)));
       attempt = sender.send(receiver, message.changes, message_id(before.first_audit_id), stop);
       if (!attempt.is_accepted() && stop.stop_requested()) return {};
-      ++(attempt.is_accepted() ? delivered_ : failed_attempts_);
+      ++(attempt.is_accepted() ? delivered_count_ : failed_attempt_count_);
     }
-    Delivery after = before;
-    after.state = attempt.is_accepted() ? Delivery::State::delivered : Delivery::State::failed;
+    NotificationDelivery after = before;
+    after.state = attempt.is_accepted() ? NotificationDelivery::State::delivered : NotificationDelivery::State::failed;
     after.time = clock_.wall_time();
-    after.attempts = before.attempts + 1;
-    after.status = attempt.http_status;
+    after.attempt_count = before.attempt_count + 1;
+    after.status_code = attempt.http_status;
     after.duration = attempt.duration;
     after.response = attempt.response_excerpt;
     run.deliveries.push_back(std::move(after));

@@ -36,11 +36,11 @@ namespace cc::notifications {
 
 // The progress of a subscription.
 struct SubscriptionProgress {
-  std::string subscription{};
+  std::string subscription_name{};
   Revision created_revision = 0;
   std::uint64_t position = 0;
-  std::vector<Delivery> deliveries{};  // since the previous report; the one that is failing now is waiting
-  Subscription::Failure failure{};
+  std::vector<NotificationDelivery> deliveries{};  // since the previous report; the one that is failing now is waiting
+  Subscription::FailureState failure{};
 };
 
 class Dispatcher {
@@ -51,8 +51,8 @@ class Dispatcher {
     EventNotifier& commit_notifier;  // notified when the file has new commits
     // Waits until the file contains everything that earlier leaders have recorded.
     std::function<Result<>(const std::stop_token& stop)> catch_up;
-    std::function<Result<encryption::KeyringPtr>()> keyring;
-    std::function<std::string()> cluster_id;  // "" until there is a cluster
+    std::function<Result<encryption::KeyringPtr>()> get_keyring;
+    std::function<std::string()> get_cluster_id;  // "" until there is a cluster
     // Writes the progress to the log; fails after `timeout`.
     std::function<Result<>(const std::vector<SubscriptionProgress>& progress, std::chrono::milliseconds timeout,
                            const std::stop_token& stop)>
@@ -69,8 +69,8 @@ class Dispatcher {
 
   // Counted since the start of the node. Thread-safe.
   struct Stats {
-    std::uint64_t delivered = 0, failed_attempts = 0 /* attempts */, abandoned = 0;
-    std::uint64_t failing_receivers = 0;  // receivers whose latest attempt failed
+    std::uint64_t delivered_count = 0, failed_attempt_count = 0 /* attempts */, abandoned_count = 0;
+    std::uint64_t failing_receiver_count = 0;  // receivers whose latest attempt failed
   };
   Stats stats() const;
   const Options& options() const { return options_; }
@@ -81,9 +81,9 @@ class Dispatcher {
     std::uint64_t position = 0;
     bool reached_end = false;      // no messages are left to send
     bool is_manual_retry = false;  // a user has requested this run
-    std::vector<Delivery> deliveries{};
-    Subscription::Failure failure{};
-    std::optional<Delivery> failing_delivery{};   // the message that the receiver does not accept
+    std::vector<NotificationDelivery> deliveries{};
+    Subscription::FailureState failure{};
+    std::optional<NotificationDelivery> failing_delivery{};   // the message that the receiver does not accept
     std::chrono::milliseconds next_delay{0};  // delay before the next run
   };
   struct PendingMessages {
@@ -94,14 +94,14 @@ class Dispatcher {
   struct Channel {
     Subscription subscription{};  // with the current position and failure
     Result<Receiver> receiver;
-    std::string server{};       // of the receiver
+    std::string receiver_server{};       // of the receiver
     bool has_pending = false;      // there can be records after its position
     bool retry_requested = false;       // a user has requested a retry
     SteadyTime next_run_at{};                 // nothing is sent before this time
-    std::stop_source cancel{};  // ends its run
+    std::stop_source stop_source{};  // ends its run
     std::future<RunResult> active_run;
-    std::vector<Delivery> deliveries{};  // not recorded yet
-    std::optional<Delivery> failing_delivery{};   // as in Run
+    std::vector<NotificationDelivery> deliveries{};  // not recorded yet
+    std::optional<NotificationDelivery> failing_delivery{};   // as in Run
     std::uint64_t recorded_position = 0;
     std::uint64_t recorded_attempts = 0;  // of the failing message
     SteadyTime recorded_at{};
@@ -120,7 +120,7 @@ class Dispatcher {
   void apply_run_result(Channel& channel, RunResult run);
   static void trim_deliveries(Channel& channel);
   std::chrono::milliseconds next_poll_delay() const;
-  bool should_record(const Channel& channel, SteadyTime now) const;
+  bool should_record_progress(const Channel& channel, SteadyTime now) const;
   void flush_progress(const std::stop_token& stop, bool is_final);
 
   // Runs on its own thread.
@@ -131,10 +131,10 @@ class Dispatcher {
   Result<> resend_deliveries(MessageSender& sender, const Subscription& subscription, const Receiver& receiver, std::uint64_t last_record_id,
                       RunResult& run, const std::stop_token& stop);
   Result<bool> should_give_up(const DeliveryAttempt& attempt, std::uint64_t record_id, const Deadline& deadline) const;
-  // The next messages, for audit records after the id `after` and up to the id `last`.
-  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after, std::uint64_t last,
+  // The next messages, for audit records after the id `after_record_id` and up to the id `last_record_id`.
+  Result<PendingMessages> read_messages(const Subscription& subscription, std::uint64_t after_record_id, std::uint64_t last_record_id,
                                 const std::stop_token& stop) const;
-  Result<> describe(Message& message, const Subscription& subscription, const Deadline& deadline) const;
+  Result<> describe_changes(Message& message, const Subscription& subscription, const Deadline& deadline) const;
   std::string message_id(std::uint64_t record_id) const;
   Deadline read_deadline(const std::stop_token& stop) const;
 
@@ -143,14 +143,14 @@ class Dispatcher {
   const Clock& clock_;
   const std::size_t max_runs_;
   const state::NotificationFeed feed_;
-  ChangeDescriber describer_{feed_, dependencies_.keyring};
+  ChangeDescriber describer_{feed_, dependencies_.get_keyring};
   std::string cluster_id_;
-  state::NotificationFeed::Generation generation_;
+  state::NotificationFeed::SubscriptionsGeneration generation_;
   std::map<std::string, Channel> channels_;  // by name of the subscription
   std::vector<std::future<RunResult>> orphaned_runs_;   // of deleted subscriptions
   std::uint64_t read_position_ = 0;             // all channels have seen the audit records up to this id
   SteadyTime last_recorded_at_{};
-  std::atomic<std::uint64_t> delivered_{0}, failed_attempts_{0}, abandoned_{0}, failing_receivers_{0};
+  std::atomic<std::uint64_t> delivered_count_{0}, failed_attempt_count_{0}, abandoned_count_{0}, failing_receiver_count_{0};
 };
 
 }  // namespace cc::notifications

@@ -84,7 +84,7 @@ struct EventScope {
 
 // From the members of the changed object.
 EventScope scope_from_details(const AuditRecord& record) {
-  const json::object details = parse_details(record.after.empty() ? record.before : record.after);
+  const json::object details = parse_details(record.after_json.empty() ? record.before_json : record.after_json);
   return {.environment = get_string(details, "environment"), .application = get_string(details, "application")};
 }
 
@@ -109,7 +109,7 @@ EventScope event_scope(const AuditRecord& record, std::string_view group) {
 bool is_team_scoped(const AuditRecord& record, std::string_view group) {
   if (group != "access") return false;
   return record.action == AuditAction::team_rules ||
-         parse_details(record.after.empty() ? record.before : record.after).contains("team");
+         parse_details(record.after_json.empty() ? record.before_json : record.after_json).contains("team");
 }
 
 bool is_in_scope(const Subscription& subscription, const AuditRecord& record, std::string_view group) {
@@ -117,7 +117,7 @@ bool is_in_scope(const Subscription& subscription, const AuditRecord& record, st
   if (!subscription.application.empty() && is_team_scoped(record, group)) return false;
   const EventScope scope = event_scope(record, group);
   if (const auto key_applications =
-          record.action.starts_with("key.") ? parse_event_applications(record.after) : std::set<std::string>();
+          record.action.starts_with("key.") ? parse_event_applications(record.after_json) : std::set<std::string>();
       !key_applications.empty()) {
     return (subscription.environment.empty() || scope.environment.empty() || subscription.environment == scope.environment) &&
            (subscription.application.empty() || key_applications.contains(subscription.application));
@@ -128,14 +128,14 @@ bool is_in_scope(const Subscription& subscription, const AuditRecord& record, st
   };
   if (!fits(subscription.environment, scope.environment) || !fits(subscription.application, scope.application)) return false;
   return group != "change-request" || subscription.application.empty() ||
-         parse_event_applications(record.after).contains(subscription.application);
+         parse_event_applications(record.after_json).contains(subscription.application);
 }
 
 // Whether a change of a gray release has only paused or continued its steps.
 bool has_same_instances(const AuditRecord& record) {
   constexpr auto kMembers =
       std::to_array<std::string_view>({"percent", "labels", "addresses", "members", "format", "sha256"});
-  const json::object before = parse_details(record.before), after = parse_details(record.after);
+  const json::object before = parse_details(record.before_json), after = parse_details(record.after_json);
   if (!after.contains("sha256")) return false;  // a secret config: its content may have changed
   return std::ranges::all_of(kMembers, [&](std::string_view member) {
     const json::value *const old = before.if_contains(member), *const current = after.if_contains(member);
@@ -156,7 +156,7 @@ bool affects_configs(const AuditRecord& record) {
 // Whether the leader has chosen members, or has begun the next step, as the user has planned it.
 bool is_planned_step(const AuditRecord& record) {
   return record.action == AuditAction::gray_change && record.actor == "system" &&
-         !parse_details(record.after).contains("held");
+         !parse_details(record.after_json).contains("held");
 }
 
 bool is_refresh_only(ReceiverType receiver_type) {
@@ -197,20 +197,20 @@ std::string_view find_event_group(std::string_view action) {
 }
 
 EmergencyInfo parse_emergency_info(const AuditRecord& record) {
-  if (!record.after.contains("\"emergency\"")) return {};
-  const json::object details = parse_details(record.after);
+  if (!record.after_json.contains("\"emergency\"")) return {};
+  const json::object details = parse_details(record.after_json);
   const json::value* const mark = details.if_contains("emergency");
   if (mark == nullptr || (mark->is_bool() && !mark->get_bool())) return {};
   return {.is_emergency = true, .reason = mark->is_string() ? std::string(mark->get_string()) : get_string(details, "reason")};
 }
 
 bool weakens_rules(const AuditRecord& record) {
-  return record.after.contains(R"("weakened":)") && parse_details(record.after).contains("weakened");
+  return record.after_json.contains(R"("weakened":)") && parse_details(record.after_json).contains("weakened");
 }
 
 bool creates_release(const AuditRecord& record) {
   // A gray release that ends with the publish of its change request has no version: that is in another record.
-  if (record.action == AuditAction::gray_promote) return parse_details(record.after).contains("version");
+  if (record.action == AuditAction::gray_promote) return parse_details(record.after_json).contains("version");
   return record.action.starts_with("config.") && record.action != AuditAction::config_delete;
 }
 
@@ -231,7 +231,7 @@ bool matches_subscription(const Subscription& subscription, const AuditRecord& r
 
 bool includes_all_applications(const Subscription& subscription, const AuditRecord& record) {
   return subscription.application.empty() || !record.action.starts_with("key.") ||
-         std::ranges::all_of(parse_event_applications(record.after),
+         std::ranges::all_of(parse_event_applications(record.after_json),
                              [&](const std::string& item) { return item == subscription.application; });
 }
 

@@ -16,8 +16,8 @@ AuditRecord make_record(std::string action, std::string target, std::string afte
           .target = std::move(target),
           .outcome = "done",
           .message = {},
-          .before = {},
-          .after = std::move(after)};
+          .before_json = {},
+          .after_json = std::move(after)};
 }
 
 Subscription subscription_to(std::vector<std::string> events, std::string environment = {},
@@ -63,14 +63,14 @@ TEST(Events, OfAFailedReleaseReachTheSubscribersOfItsPublish) {
 
 TEST(Events, OfAutomaticStepsOnlyRefreshApplications) {
   AuditRecord step = make_record("gray.change", "prod/shop/default/a.yaml", R"({"members":["shop-1"],"sha256":"x"})");
-  step.before = R"({"sha256":"x"})";
+  step.before_json = R"({"sha256":"x"})";
   Subscription usual = subscription_to(default_events());
   EXPECT_TRUE(matches_subscription(usual, step)) << "a user has chosen the member";
   step.actor = "system";
   EXPECT_FALSE(matches_subscription(usual, step));
   EXPECT_TRUE(matches_subscription(subscription_to({"all"}), step));
   AuditRecord pause = step;
-  pause.after = R"({"held":true})";
+  pause.after_json = R"({"held":true})";
   EXPECT_TRUE(matches_subscription(usual, pause));
   usual.receiver_type = ReceiverType::spring_refresh;
   EXPECT_TRUE(matches_subscription(usual, step));
@@ -123,9 +123,9 @@ TEST(Events, RefreshSpringApplicationsOnlyIfTheirConfigsMayHaveChanged) {
 
   AuditRecord change = make_record("gray.change", "prod/shop/default/a.yaml",
                                  R"({"name":"canary","percent":"5","revision":8,"sha256":"ab","held":true})");
-  change.before = R"({"name":"canary","percent":"5","revision":7,"sha256":"ab"})";
+  change.before_json = R"({"name":"canary","percent":"5","revision":7,"sha256":"ab"})";
   EXPECT_FALSE(matches_subscription(refresh, change)) << "it was only paused";
-  change.before = R"({"name":"canary","percent":"1","revision":7,"sha256":"ab"})";
+  change.before_json = R"({"name":"canary","percent":"1","revision":7,"sha256":"ab"})";
   EXPECT_TRUE(matches_subscription(refresh, change));
 }
 

@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 // Renders the text in at most `max_bytes` bytes. If it is longer, it omits the changed keys, then the comments, then the
 // links, then entries.
 template <class Render>
-std::string render_within_limit(MessageText text, std::size_t max_bytes, Language language, const Render& render) {
+std::string render_within_limit(MessageText text, std::size_t max_bytes, NotificationLanguage language, const Render& render) {
   std::string out = render(text);
   for (const auto shorten : {+[](MessageEntry& entry) { entry.details.clear(); }, +[](MessageEntry& entry) { entry.comment.clear(); },
                              +[](MessageEntry& entry) { entry.url.clear(); }}) {
@@ -194,7 +194,7 @@ MessageLimits message_limits(ReceiverType receiver_type) noexcept {
   return {.max_commits = 1000};  // an application reads all changes at once
 }
 
-std::string render_slack_body(const MessageText& text, Language language) {
+std::string render_slack_body(const MessageText& text, NotificationLanguage language) {
   // Slack allows 3000 characters in a section, and refuses messages with more than about 12,000 in all sections.
   constexpr std::size_t kMaxSection = 2900, kMax = 10'000;
   return render_within_limit(text, kMax, language, [](const MessageText& message) {
@@ -217,7 +217,7 @@ std::string render_slack_body(const MessageText& text, Language language) {
   });
 }
 
-std::string render_teams_body(const MessageText& text, Language language) {
+std::string render_teams_body(const MessageText& text, NotificationLanguage language) {
   constexpr std::size_t kMax = 20'000;  // Teams allows 28 KB after its own conversion
   return render_within_limit(text, kMax, language, [](const MessageText& message) {
     const auto run = [](std::string_view content, bool bold) -> json::object {
@@ -250,7 +250,7 @@ std::string render_teams_body(const MessageText& text, Language language) {
   });
 }
 
-std::string render_dingtalk_body(const MessageText& text, Language language) {
+std::string render_dingtalk_body(const MessageText& text, NotificationLanguage language) {
   constexpr std::size_t kMax = 15'000;
   return render_within_limit(text, kMax, language, [](const MessageText& message) {
     const std::string markdown =
@@ -260,7 +260,7 @@ std::string render_dingtalk_body(const MessageText& text, Language language) {
   });
 }
 
-std::string render_wecom_body(const MessageText& text, Language language) {
+std::string render_wecom_body(const MessageText& text, NotificationLanguage language) {
   constexpr std::size_t kMax = 4096;  // of the content
   const std::string content =
       render_within_limit(text, kMax, language, [](const MessageText& message) { return "config-center\n" + render_markdown(message, "\n"); });
@@ -268,7 +268,7 @@ std::string render_wecom_body(const MessageText& text, Language language) {
 }
 
 // The card has the JSON structure 1.0: clients of Feishu before 7.20 do not show cards with the structure 2.0.
-std::string render_feishu_body(const MessageText& text, Language language, const FeishuSignature* signature) {
+std::string render_feishu_body(const MessageText& text, NotificationLanguage language, const FeishuSignature* signature) {
   constexpr std::size_t kMax = 18'000;  // 20 KB are allowed
   return render_within_limit(text, kMax, language, [&](const MessageText& message) {
     json::array elements;
@@ -294,8 +294,8 @@ std::string render_feishu_body(const MessageText& text, Language language, const
   });
 }
 
-std::string render_mail(const MessageText& text, Language language, const std::string& from, const std::string& to,
-                      std::string_view id, Timestamp now) {
+std::string render_mail(const MessageText& text, NotificationLanguage language, const std::string& from, const std::string& to,
+                      std::string_view message_id, Timestamp now) {
   constexpr std::size_t kMax = 100'000, kEncodedLine = 76;
   const std::string body = render_within_limit(text, kMax, language, [](const MessageText& message) {
     std::string lines;
@@ -310,7 +310,7 @@ std::string render_mail(const MessageText& text, Language language, const std::s
       "From: {}\r\nTo: {}\r\nSubject: {}\r\nDate: {}\r\nMessage-ID: <{}@config-center>\r\nAuto-Submitted: "
       "auto-generated\r\nMIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: "
       "base64\r\n\r\n",
-      from, to, encode_mail_header(text.title), mail_date(now), id);
+      from, to, encode_mail_header(text.title), mail_date(now), message_id);
   const std::string encoded = to_base64(body);
   for (std::size_t at = 0; at < encoded.size(); at += kEncodedLine)
     out += encoded.substr(at, kEncodedLine) + "\r\n";

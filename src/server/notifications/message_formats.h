@@ -22,15 +22,15 @@ struct MessageLimits {
 MessageLimits message_limits(ReceiverType receiver_type) noexcept;
 
 // JSON for the webhook of a chat. If it is too large, the least important parts are omitted.
-std::string render_slack_body(const MessageText& text, Language language);
-std::string render_teams_body(const MessageText& text, Language language);
-std::string render_dingtalk_body(const MessageText& text, Language language);
-std::string render_wecom_body(const MessageText& text, Language language);
-std::string render_feishu_body(const MessageText& text, Language language, const FeishuSignature* signature);  // null: not signed
+std::string render_slack_body(const MessageText& text, NotificationLanguage language);
+std::string render_teams_body(const MessageText& text, NotificationLanguage language);
+std::string render_dingtalk_body(const MessageText& text, NotificationLanguage language);
+std::string render_wecom_body(const MessageText& text, NotificationLanguage language);
+std::string render_feishu_body(const MessageText& text, NotificationLanguage language, const FeishuSignature* signature);  // null: not signed
 
-// Header and text of a mail. `id` is the same for all attempts.
-std::string render_mail(const MessageText& text, Language language, const std::string& from, const std::string& to,
-                      std::string_view id, Timestamp now);
+// Header and text of a mail. `message_id` is the same for all attempts.
+std::string render_mail(const MessageText& text, NotificationLanguage language, const std::string& from, const std::string& to,
+                      std::string_view message_id, Timestamp now);
 
 enum class DeliveryVerdict {
   accepted,

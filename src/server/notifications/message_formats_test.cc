@@ -33,17 +33,17 @@ ChangeEvent make_publish_event(const std::string& key, Revision revision = 42) {
                            .target = key,
                            .outcome = "done",
                            .message = {},
-                           .before = {},
-                           .after = R"({"version":7,"md5":"x"})",
+                           .before_json = {},
+                           .after_json = R"({"version":7,"md5":"x"})",
                            .revision = revision}};
   change.release_number = 7;
   change.comment = "8080 & 8081 are taken";
-  change.keys.items = {{.key = "db.password", .before = "***", .after = "***"},
+  change.changed_keys.items = {{.key = "db.password", .before = "***", .after = "***"},
                        {.key = "server.port", .before = "8080", .after = "8090"}};
   return change;
 }
 
-MessageText text_in(Language language) {
+MessageText text_in(NotificationLanguage language) {
   const std::vector<ChangeEvent> changes{make_publish_event("prod/shop/default/application.yaml")};
   return build_message_text(changes, language, kConsole);
 }
@@ -53,18 +53,18 @@ json::value golden(const std::string& name) {
 }
 
 TEST(Forms, MatchTheDocumentationOfEachService) {
-  EXPECT_EQ(json::parse(render_slack_body(text_in(Language::english), Language::english)), golden("slack"));
-  EXPECT_EQ(json::parse(render_teams_body(text_in(Language::english), Language::english)), golden("teams"));
-  EXPECT_EQ(json::parse(render_dingtalk_body(text_in(Language::chinese), Language::chinese)), golden("dingtalk"));
-  EXPECT_EQ(json::parse(render_wecom_body(text_in(Language::chinese), Language::chinese)), golden("wecom"));
+  EXPECT_EQ(json::parse(render_slack_body(text_in(NotificationLanguage::english), NotificationLanguage::english)), golden("slack"));
+  EXPECT_EQ(json::parse(render_teams_body(text_in(NotificationLanguage::english), NotificationLanguage::english)), golden("teams"));
+  EXPECT_EQ(json::parse(render_dingtalk_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)), golden("dingtalk"));
+  EXPECT_EQ(json::parse(render_wecom_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese)), golden("wecom"));
   const FeishuSignature signature{.timestamp = "1767225600", .sign = "SIGN"};
-  EXPECT_EQ(json::parse(render_feishu_body(text_in(Language::chinese), Language::chinese, &signature)), golden("feishu"));
+  EXPECT_EQ(json::parse(render_feishu_body(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese, &signature)), golden("feishu"));
   EXPECT_EQ(json::parse(render_cloud_event(make_publish_event("prod/shop/default/application.yaml"), "config-center:CLUSTER",
                                     "CLUSTER-4711", kConsole)),
             golden("webhook"));
 }
 
-MessageText leader_message(const std::string& action, const json::object& after, Language language) {
+MessageText leader_message(const std::string& action, const json::object& after, NotificationLanguage language) {
   const std::vector<ChangeEvent> changes{{.record = {.actor = "system",
                                                 .client_ip = {},
                                                 .request_id = {},
@@ -72,20 +72,20 @@ MessageText leader_message(const std::string& action, const json::object& after,
                                                 .target = "prod/shop/default/a.yaml",
                                                 .outcome = "done",
                                                 .message = {},
-                                                .before = {},
-                                                .after = json::serialize(after)}}};
+                                                .before_json = {},
+                                                .after_json = json::serialize(after)}}};
   return build_message_text(changes, language, kConsole);
 }
 
 TEST(Forms, SayThatAReleaseHasFailedAndHowToRollItBack) {
   json::object after{{"version", 7}, {"revision", 42}, {"reason", "shop-1 refused it"}};
-  const MessageEntry entry = leader_message("release.fail", after, Language::english).entries.at(0);
+  const MessageEntry entry = leader_message("release.fail", after, NotificationLanguage::english).entries.at(0);
   EXPECT_EQ(entry.headline, "system found that instances are failing with prod/shop/default/a.yaml");
   EXPECT_EQ(entry.comment, "shop-1 refused it");
   EXPECT_THAT(entry.details, ElementsAre(HasSubstr("config-center rollback --revision 42")));
   EXPECT_EQ(entry.url, "https://config.example.com/console/?environment=prod&application=shop");
   after["inconclusive"] = true;
-  EXPECT_THAT(leader_message("release.fail", after, Language::chinese).entries.at(0).details,
+  EXPECT_THAT(leader_message("release.fail", after, NotificationLanguage::chinese).entries.at(0).details,
               ElementsAre(HasSubstr("证据不充分"), HasSubstr("rollback --revision 42")));
 }
 
@@ -102,35 +102,35 @@ TEST(Forms, SayWhyInEachMessageAboutAFailure) {
       {"change_request.gray_hold", {{"text", reason}}},
       {"change_request.gray_abandon", {{"text", reason}}}};
   for (const auto& [action, after] : failures) {
-    for (const Language language : {Language::english, Language::chinese}) {
+    for (const NotificationLanguage language : {NotificationLanguage::english, NotificationLanguage::chinese}) {
       EXPECT_THAT(render_slack_body(leader_message(action, after, language), language),
                   AllOf(HasSubstr(reason), Not(HasSubstr("hunter2"))))
           << action;
     }
   }
-  EXPECT_THAT(leader_message("gray.wait", {{"waits_for", "guard"}}, Language::english).entries.at(0).details,
+  EXPECT_THAT(leader_message("gray.wait", {{"waits_for", "guard"}}, NotificationLanguage::english).entries.at(0).details,
               ElementsAre("waits for: a valid response from its guard"));
 }
 
 TEST(Forms, MakeNoLinkOrMentionOfTheNameOfAnInstance) {
   const std::string reason = "<!channel> [login](https://evil.example)\n# shop-1 refused it";
   for (const MessageText& text :
-       {leader_message("release.fail", {{"version", 7}, {"revision", 42}, {"reason", reason}}, Language::english),
-        leader_message("gray.abandon", {{"name", "canary"}, {"reason", reason}}, Language::english),
-        leader_message("gray.change", {{"held", true}, {"held_because", reason}}, Language::english)}) {
+       {leader_message("release.fail", {{"version", 7}, {"revision", 42}, {"reason", reason}}, NotificationLanguage::english),
+        leader_message("gray.abandon", {{"name", "canary"}, {"reason", reason}}, NotificationLanguage::english),
+        leader_message("gray.change", {{"held", true}, {"held_because", reason}}, NotificationLanguage::english)}) {
     const auto is_inert = AllOf(HasSubstr("shop-1 refused it"), Not(HasSubstr("://evil")), Not(HasSubstr("\\n# ")));
     const auto is_inert_markdown = AllOf(is_inert, Not(HasSubstr("<!")), Not(HasSubstr("[login]")));
-    EXPECT_THAT(render_slack_body(text, Language::english), AllOf(is_inert, Not(HasSubstr("<!"))));
-    EXPECT_THAT(render_dingtalk_body(text, Language::english), is_inert_markdown);
-    EXPECT_THAT(render_wecom_body(text, Language::english), is_inert_markdown);
-    EXPECT_THAT(render_teams_body(text, Language::english), is_inert);            // plain text
-    EXPECT_THAT(render_feishu_body(text, Language::english, nullptr), is_inert);  // likewise
+    EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), AllOf(is_inert, Not(HasSubstr("<!"))));
+    EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), is_inert_markdown);
+    EXPECT_THAT(render_wecom_body(text, NotificationLanguage::english), is_inert_markdown);
+    EXPECT_THAT(render_teams_body(text, NotificationLanguage::english), is_inert);            // plain text
+    EXPECT_THAT(render_feishu_body(text, NotificationLanguage::english, nullptr), is_inert);  // likewise
     EXPECT_THAT(text.title, Not(HasSubstr("evil"))) << "the subject of a mail";
   }
 }
 
 TEST(Forms, IncludeMailHeadersForPrograms) {
-  const std::string mail = render_mail(text_in(Language::chinese), Language::chinese, "config-center@example.com",
+  const std::string mail = render_mail(text_in(NotificationLanguage::chinese), NotificationLanguage::chinese, "config-center@example.com",
                                      "ops@example.com", "CLUSTER-4711", kTime);
   EXPECT_THAT(mail, HasSubstr("From: config-center@example.com\r\nTo: ops@example.com\r\nSubject: =?UTF-8?B?"));
   EXPECT_THAT(mail,
@@ -158,7 +158,7 @@ TEST(Forms, CombineTheChangesOfACommitIntoOneLine) {
   EXPECT_FALSE(batch.try_add(make_publish_event("prod/mail/default/a.yaml", 44).record)) << "the message has two commits";
   ASSERT_EQ(batch.messages().size(), 1u);
   EXPECT_EQ(batch.messages().front().record_count, 201u);
-  const MessageText text = build_message_text(batch.messages().front().changes, Language::english, kConsole);
+  const MessageText text = build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
   ASSERT_EQ(text.entries.size(), 2u);
   EXPECT_EQ(text.entries[0].headline,
             "wang published 100 configs in prod/shop/default: 0.yaml, 1.yaml, 2.yaml, 3.yaml, 4.yaml, …");
@@ -174,7 +174,7 @@ TEST(Forms, NameTheApplicationsThatARestoreHasChanged) {
     change.record.target = scope;
     ASSERT_TRUE(batch.try_add(change.record));
   }
-  const MessageText text = build_message_text(batch.messages().front().changes, Language::english, kConsole);
+  const MessageText text = build_message_text(batch.messages().front().changes, NotificationLanguage::english, kConsole);
   ASSERT_EQ(text.entries.size(), 1u);
   EXPECT_EQ(text.entries.front().headline, "restore restored the configs of prod/mail, prod/shop from a backup");
   const json::value event = json::parse(render_cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", kConsole));
@@ -188,9 +188,9 @@ TEST(Forms, ShowWhatHasChangedInAnObject) {
   change.record.actor = "li";
   change.record.action = "environment.update";
   change.record.target = "prod";
-  change.record.before = R"({"description":"live","approvals":2})";
-  change.record.after = R"({"description":"live","weakened":["approvals"]})";
-  const MessageEntry entry = build_message_text({&change, 1}, Language::english, "").entries.front();
+  change.record.before_json = R"({"description":"live","approvals":2})";
+  change.record.after_json = R"({"description":"live","weakened":["approvals"]})";
+  const MessageEntry entry = build_message_text({&change, 1}, NotificationLanguage::english, "").entries.front();
   EXPECT_EQ(entry.headline, "li weakened the rules of the environment prod");
   EXPECT_THAT(entry.details, ElementsAre("approvals: 2 → 0"));
 }
@@ -199,9 +199,9 @@ TEST(Forms, ShowAChangedPasswordWithoutAnOldValue) {
   ChangeEvent change;
   change.record.action = "user.update";
   change.record.target = "li";
-  change.record.before = "{}";
-  change.record.after = R"({"password":"changed"})";
-  EXPECT_THAT(build_message_text({&change, 1}, Language::english, "").entries.front().details, ElementsAre("password: changed"));
+  change.record.before_json = "{}";
+  change.record.after_json = R"({"password":"changed"})";
+  EXPECT_THAT(build_message_text({&change, 1}, NotificationLanguage::english, "").entries.front().details, ElementsAre("password: changed"));
 }
 
 TEST(Forms, RespectTheLimitsOfEachService) {
@@ -210,16 +210,16 @@ TEST(Forms, RespectTheLimitsOfEachService) {
     ChangeEvent change = make_publish_event(fmt::format("prod/shop/default/{}{}.yaml", std::string(180, 'a'), revision), revision);
     change.comment = std::string(500, 'c');
     for (int i = 0; i < 6; ++i)
-      change.keys.items.push_back({.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
+      change.changed_keys.items.push_back({.key = fmt::format("{}{}", std::string(190, 'k'), i), .before = "1", .after = "2"});
     changes.push_back(std::move(change));
   }
-  const MessageText text = build_message_text(changes, Language::english, kConsole);
-  const json::value wecom = json::parse(render_wecom_body(text, Language::english));
+  const MessageText text = build_message_text(changes, NotificationLanguage::english, kConsole);
+  const json::value wecom = json::parse(render_wecom_body(text, NotificationLanguage::english));
   EXPECT_LE(wecom.at("markdown").at("content").as_string().size(), 4096u);
-  EXPECT_LE(render_feishu_body(text, Language::english, nullptr).size(), 20'000u);
-  EXPECT_LE(render_teams_body(text, Language::english).size(), 20'000u);
-  EXPECT_LE(render_slack_body(text, Language::english).size(), 12'000u);
-  const json::value slack = json::parse(render_slack_body(text, Language::english));
+  EXPECT_LE(render_feishu_body(text, NotificationLanguage::english, nullptr).size(), 20'000u);
+  EXPECT_LE(render_teams_body(text, NotificationLanguage::english).size(), 20'000u);
+  EXPECT_LE(render_slack_body(text, NotificationLanguage::english).size(), 12'000u);
+  const json::value slack = json::parse(render_slack_body(text, NotificationLanguage::english));
   for (const json::value& block : slack.at("blocks").as_array())
     EXPECT_LE(block.at("text").at("text").as_string().size(), 3000u);
 }
@@ -230,22 +230,22 @@ TEST(Forms, SendAtMost25MessagesIn5MinutesToTeams) {
 
 TEST(Forms, KeepTheSignsOfAddedAndRemovedKeysInMarkdown) {
   ChangeEvent change = make_publish_event("prod/shop/default/a.yaml");
-  change.keys.items = {{.key = "added", .before = std::nullopt, .after = "1"},
+  change.changed_keys.items = {{.key = "added", .before = std::nullopt, .after = "1"},
                        {.key = "removed", .before = "2", .after = std::nullopt}};
   const std::vector<ChangeEvent> changes{change};
-  const MessageText text = build_message_text(changes, Language::english, "");
-  EXPECT_THAT(render_dingtalk_body(text, Language::english), AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));
-  EXPECT_THAT(render_slack_body(text, Language::english), AllOf(HasSubstr("+ added: 1"), HasSubstr("- removed: 2")));
+  const MessageText text = build_message_text(changes, NotificationLanguage::english, "");
+  EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), AllOf(HasSubstr("＋ added: 1"), HasSubstr("－ removed: 2")));
+  EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), AllOf(HasSubstr("+ added: 1"), HasSubstr("- removed: 2")));
 }
 
 TEST(Forms, PreventLinksAndMentionsInTextOfUsers) {
   ChangeEvent change = make_publish_event("prod/shop/default/a.yaml");
   change.comment = "<!channel> <at id=all></at> [here](http://evil)\nsecond line";
   const std::vector<ChangeEvent> changes{change};
-  const MessageText text = build_message_text(changes, Language::english, "");
-  EXPECT_THAT(render_slack_body(text, Language::english), Not(HasSubstr("<!channel>")));
-  EXPECT_THAT(render_dingtalk_body(text, Language::english), Not(HasSubstr("[here]")));
-  EXPECT_THAT(render_wecom_body(text, Language::english), Not(HasSubstr("<at")));
+  const MessageText text = build_message_text(changes, NotificationLanguage::english, "");
+  EXPECT_THAT(render_slack_body(text, NotificationLanguage::english), Not(HasSubstr("<!channel>")));
+  EXPECT_THAT(render_dingtalk_body(text, NotificationLanguage::english), Not(HasSubstr("[here]")));
+  EXPECT_THAT(render_wecom_body(text, NotificationLanguage::english), Not(HasSubstr("<at")));
   EXPECT_THAT(text.entries.front().comment, Not(HasSubstr("\n")));
 }
 
@@ -290,7 +290,7 @@ TEST(Forms, OmitErrorsAndChecksumsFromTheDetailsOfAWebhook) {
   ChangeEvent change;
   change.record.action = "gray.change";
   change.record.target = "prod/shop/default/a.yaml";
-  change.record.after = R"({"name":"canary","held":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
+  change.record.after_json = R"({"name":"canary","held":true,"size":12,"sha256":"ab","problem":"hunter2 is too short",)"
                         R"("why":"hunter2 is too short","unknown":["hunter2"]})";
   const json::value event = json::parse(render_cloud_event(change, "config-center:CLUSTER", "CLUSTER-1", ""));
   EXPECT_EQ(event.at("data").at("details"), json::parse(R"({"name":"canary","held":true,"size":12})"));

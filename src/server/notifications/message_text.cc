@@ -122,10 +122,10 @@ std::string format_targets(const ChangeEvent& change, std::size_t skipped) {
 }
 
 // "3 configs in prod/shop/default: a.yaml, b.yaml, c.yaml"
-std::string format_config_list(const ChangeEvent& change, Language language) {
+std::string format_config_list(const ChangeEvent& change, NotificationLanguage language) {
   const std::string common = change.record.target.substr(0, change.common_prefix_length);
   const std::size_t slash = common.rfind('/');
-  const bool chinese = language == Language::chinese;
+  const bool chinese = language == NotificationLanguage::chinese;
   if (slash == std::string::npos) {
     return chinese ? fmt::format("{} 个配置：{}", change.record_count, format_targets(change, 0))
                    : fmt::format("{} configs: {}", change.record_count, format_targets(change, 0));
@@ -135,8 +135,8 @@ std::string format_config_list(const ChangeEvent& change, Language language) {
                  : fmt::format("{} configs in {}: {}", change.record_count, scope, names);
 }
 
-std::string format_release_suffix(const ChangeEvent& change, Language language) {
-  const bool chinese = language == Language::chinese;
+std::string format_release_suffix(const ChangeEvent& change, NotificationLanguage language) {
+  const bool chinese = language == NotificationLanguage::chinese;
   if (change.release_number == 0 || change.record.action == AuditAction::config_delete) return {};
   if (change.rolled_back_from) {
     return chinese ? fmt::format("，到版本 {}（新版本 {}）", *change.rolled_back_from, change.release_number)
@@ -151,8 +151,8 @@ const ActionTemplate* find_template(const AuditRecord& record) {
   if (weakens_rules(record) && record.action == kRulesLeft.action) return &kRulesLeft;
   // New content, as in an emergency, also pauses the steps.
   if (record.action == AuditAction::gray_change && !parse_emergency_info(record).is_emergency) {
-    const bool is_held = filter_public_details(record.action, record.after).contains("held");
-    const bool was_held = filter_public_details(record.action, record.before).contains("held");
+    const bool is_held = filter_public_details(record.action, record.after_json).contains("held");
+    const bool was_held = filter_public_details(record.action, record.before_json).contains("held");
     if (is_held != was_held) return is_held ? &kGrayPaused : &kGrayResumed;
   }
   const auto* const found =
@@ -161,7 +161,7 @@ const ActionTemplate* find_template(const AuditRecord& record) {
 }
 
 // "published prod/shop/default/a.yaml, version 7"
-std::string describe_action(const ChangeEvent& change, Language language) {
+std::string describe_action(const ChangeEvent& change, NotificationLanguage language) {
   const AuditRecord& record = change.record;
   const std::string subject =
       change.record_count > 1 && targets_configs(record) ? format_config_list(change, language) : format_targets(change, 0);
@@ -169,7 +169,7 @@ std::string describe_action(const ChangeEvent& change, Language language) {
   const std::string text =
       action_template == nullptr
           ? fmt::format("{} {}", to_single_line(record.action), subject)
-          : fmt::format(fmt::runtime(language == Language::chinese ? action_template->chinese : action_template->english), subject);
+          : fmt::format(fmt::runtime(language == NotificationLanguage::chinese ? action_template->chinese : action_template->english), subject);
   return change.record_count == 1 ? text + format_release_suffix(change, language) : text;
 }
 
@@ -214,10 +214,10 @@ std::vector<std::string> take_remarks(const ChangeEvent& change, boost::json::ob
 }
 
 // `commit`: the changes of one commit.
-MessageEntry build_entry(std::span<const ChangeEvent> commit, Language language, std::string_view console_url) {
-  const bool chinese = language == Language::chinese;
+MessageEntry build_entry(std::span<const ChangeEvent> commit, NotificationLanguage language, std::string_view console_url) {
+  const bool chinese = language == NotificationLanguage::chinese;
   const ChangeEvent& main = *std::ranges::min_element(commit, {}, headline_rank);
-  boost::json::object details = filter_public_details(main.record.action, main.record.after);
+  boost::json::object details = filter_public_details(main.record.action, main.record.after_json);
   MessageEntry entry{.headline = fmt::format("{} {}", to_single_line(main.record.actor), describe_action(main, language)),
               .url = build_console_link(main.record, console_url)};
   if (main.emergency.is_emergency) entry.headline.insert(0, chinese ? "【紧急】" : "EMERGENCY: ");
@@ -232,7 +232,7 @@ MessageEntry build_entry(std::span<const ChangeEvent> commit, Language language,
   for (const ChangeEvent& other : commit) {
     if (&other == &main) continue;
     entry.details.push_back(describe_action(other, language));
-    std::ranges::move(format_key_lines(other.keys, language), std::back_inserter(entry.details));
+    std::ranges::move(format_key_lines(other.changed_keys, language), std::back_inserter(entry.details));
   }
   return entry;
 }
@@ -244,7 +244,7 @@ std::string build_console_link(const AuditRecord& record, std::string_view conso
   while (console_url.ends_with('/'))
     console_url.remove_suffix(1);
   const std::string_view group = find_event_group(record.action);
-  const AddressParts parts = split_address(record.target);
+  const ConfigAddressParts parts = split_config_address(record.target);
   if (record.action == AuditAction::release_fail) {  // the start page has the change, and offers its rollback
     return fmt::format("{}/console/?environment={}&application={}", console_url, percent_encode(parts.environment),
                        percent_encode(parts.application));
@@ -265,8 +265,8 @@ std::string build_console_link(const AuditRecord& record, std::string_view conso
   return fmt::format("{}/console/audit?target={}", console_url, percent_encode(record.target));
 }
 
-MessageText build_message_text(std::span<const ChangeEvent> changes, Language language, std::string_view console_url) {
-  const bool chinese = language == Language::chinese;
+MessageText build_message_text(std::span<const ChangeEvent> changes, NotificationLanguage language, std::string_view console_url) {
+  const bool chinese = language == NotificationLanguage::chinese;
   MessageText text{.title = {}, .entries = {}, .link_label = chinese ? "在控制台中查看" : "Open in the console"};
   while (!changes.empty()) {
     const Revision revision = changes.front().record.revision;

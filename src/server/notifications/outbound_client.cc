@@ -33,13 +33,13 @@ bool is_listed(std::string_view host, std::string_view list) {
 
 Result<curl::Url> parse_permitted_url(const OutboundOptions& options, const std::string& text) {
   TRY(curl::Url url, curl::parse_url(text));
-  if (identity::is_ip_address(url.host)) TRYV(check_address(options.address_policy, url.host));
+  if (identity::is_ip_address(url.host)) TRYV(check_address_allowed(options.address_policy, url.host));
   return url;
 }
 
-curl::Options direct_curl_options(const OutboundOptions& options, const std::stop_token& stop) {
+curl::TransferOptions direct_curl_options(const OutboundOptions& options, const std::stop_token& stop) {
   return {.ca_file = options.ca_file,
-          .trust = curl::TrustPolicy::file_and_system,
+          .trust_policy = curl::TrustPolicy::file_and_system,
           .proxy = "",
           .timeout = options.timeout,
           .max_body_bytes = kMaxResponseBytes,
@@ -56,12 +56,12 @@ struct SendResult {
 };
 
 // Connects only to permitted addresses that are not in `skipped`.
-SendResult send_checked(curl::Client& client, const curl::Request& request, curl::Options curl_options, AddressPolicy policy,
+SendResult send_checked(curl::Client& client, const curl::Request& request, curl::TransferOptions curl_options, AddressPolicy policy,
                   const std::vector<std::string>& skipped = {}) {
   SendResult sent;
-  curl_options.can_connect = [&](const std::string& address) {
+  curl_options.is_address_allowed = [&](const std::string& address) {
     if (std::ranges::find(skipped, address) != skipped.end()) return false;
-    if (auto permitted = check_address(policy, address); !permitted) {
+    if (auto permitted = check_address_allowed(policy, address); !permitted) {
       sent.policy_error = std::move(permitted).error();
       return false;
     }
@@ -75,7 +75,7 @@ SendResult send_checked(curl::Client& client, const curl::Request& request, curl
 Result<SendResult> send_request(curl::Client& client, const OutboundOptions& options, const curl::Request& request,
                           const std::stop_token& stop) {
   TRY(const curl::Url url, parse_permitted_url(options, request.url));
-  curl::Options curl_options = direct_curl_options(options, stop);
+  curl::TransferOptions curl_options = direct_curl_options(options, stop);
   if (options.proxy.empty() || is_listed(url.host, options.no_proxy))
     return send_checked(client, request, curl_options, options.address_policy);
   curl_options.proxy = options.proxy;
@@ -140,8 +140,8 @@ Result<OutboundResponse> OutboundClient::get(const std::string& url, const std::
 Result<OutboundResponse> OutboundClient::post_to_all_addresses(const PostRequest& request, const std::stop_token& stop) {
   constexpr std::size_t kMaxAddresses = 1000;
   TRYV(validate_url(options_, request.url));
-  curl::Options curl_options = direct_curl_options(options_, stop);
-  curl_options.fresh_connection = true;
+  curl::TransferOptions curl_options = direct_curl_options(options_, stop);
+  curl_options.force_new_connection = true;
   curl_options.ip_version = curl::IpVersion::v4;  // an instance with an IPv4 and an IPv6 address gets the request once
   std::vector<std::string> visited;
   const auto send_to_next = [&] {
@@ -165,7 +165,7 @@ Result<OutboundResponse> OutboundClient::send_mail(const MailServer& server, con
   SendResult sent{.transfer = client_.send_mail(server, mail, direct_curl_options(options_, stop))};
   curl::TransferResult& transfer = sent.transfer;
   if (!transfer.rejected_recipients.empty()) transfer.response.body = format_rejected_recipients(transfer.rejected_recipients, mail.to.size());
-  if (transfer.rejected_recipients.size() == mail.to.size()) transfer.cause = transfer.response.body;
+  if (transfer.rejected_recipients.size() == mail.to.size()) transfer.error_message = transfer.response.body;
   return to_response(sent, options_, stop);
 }
 

@@ -91,10 +91,10 @@ boost::json::object filter_public_details(std::string_view action, const std::st
   return filtered;
 }
 
-std::string field_label(std::string_view member, Language language) {
-  const auto known = std::ranges::find(kPublicMembers, member, &PublicMember::name);
-  if (language == Language::chinese && known != kPublicMembers.end()) return std::string(known->chinese);
-  std::string label(member);
+std::string field_label(std::string_view field_name, NotificationLanguage language) {
+  const auto known = std::ranges::find(kPublicMembers, field_name, &PublicMember::name);
+  if (language == NotificationLanguage::chinese && known != kPublicMembers.end()) return std::string(known->chinese);
+  std::string label(field_name);
   std::ranges::replace(label, '_', ' ');
   return label;
 }

@@ -15,6 +15,6 @@ namespace cc::notifications {
 boost::json::object filter_public_details(std::string_view action, const std::string& details_json);
 
 // The name of a member for people.
-std::string field_label(std::string_view member, Language language);
+std::string field_label(std::string_view field_name, NotificationLanguage language);
 
 }  // namespace cc::notifications

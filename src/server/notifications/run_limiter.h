@@ -20,7 +20,7 @@ class RunLimiter {
   // The texts must outlive the limit.
   struct Run {
     std::string_view server, application;
-    bool failing;  // the latest attempt has failed
+    bool is_failing;  // the latest attempt has failed
   };
   explicit RunLimiter(std::size_t max_runs) : max_runs_(max_runs) {}
 
@@ -28,7 +28,7 @@ class RunLimiter {
   void add(const Run& run);
 
  private:
-  std::size_t max_runs_, total_ = 0, failing_ = 0;
+  std::size_t max_runs_, run_count_ = 0, failing_run_count_ = 0;
   std::map<std::string_view, std::size_t> runs_by_server_, runs_by_application_;
 };
 

@@ -19,14 +19,14 @@ std::size_t fill_with_runs(RunLimiter& limit, const RunLimiter::Run& run) {
 
 TEST(RunLimits, AllowAThousandFirstAttemptsToOneServer) {
   RunLimiter limit(max_concurrent_runs(524'288));
-  EXPECT_GT(fill_with_runs(limit, {.server = "chat", .application = "", .failing = false}), 1000u);
-  EXPECT_TRUE(limit.can_start({.server = "other", .application = "shop", .failing = false}));
+  EXPECT_GT(fill_with_runs(limit, {.server = "chat", .application = "", .is_failing = false}), 1000u);
+  EXPECT_TRUE(limit.can_start({.server = "other", .application = "shop", .is_failing = false}));
 }
 
 TEST(RunLimits, LeaveRoomBesideFailingReceiversOfTheSameServer) {
   RunLimiter limit(64);
-  EXPECT_EQ(fill_with_runs(limit, {.server = "chat", .application = "shop", .failing = true}), 32u);
-  EXPECT_TRUE(limit.can_start({.server = "chat", .application = "shop", .failing = false}));
+  EXPECT_EQ(fill_with_runs(limit, {.server = "chat", .application = "shop", .is_failing = true}), 32u);
+  EXPECT_TRUE(limit.can_start({.server = "chat", .application = "shop", .is_failing = false}));
 }
 
 TEST(RunLimits, LeaveRoomBesideAnApplicationWithManyServers) {
@@ -35,8 +35,8 @@ TEST(RunLimits, LeaveRoomBesideAnApplicationWithManyServers) {
     servers.push_back(std::to_string(i));
   RunLimiter limit(64);
   for (const std::string& server : servers)
-    fill_with_runs(limit, {.server = server, .application = "shop", .failing = false});
-  EXPECT_TRUE(limit.can_start({.server = "chat", .application = "mail", .failing = false}));
+    fill_with_runs(limit, {.server = server, .application = "shop", .is_failing = false});
+  EXPECT_TRUE(limit.can_start({.server = "chat", .application = "mail", .is_failing = false}));
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ TEST(Signature, FollowsStandardWebhooks) {
 }
 
 TEST(Signature, ValidatesAndGeneratesSecretsOfWebhooks) {
-  EXPECT_TRUE(validate_webhook_secret(make_webhook_secret()));
+  EXPECT_TRUE(validate_webhook_secret(generate_webhook_secret()));
   EXPECT_TRUE(validate_webhook_secret("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"));
   EXPECT_FALSE(validate_webhook_secret("whsec_c2hvcnQ="));
   EXPECT_FALSE(validate_webhook_secret("a long enough secret without the prefix"));

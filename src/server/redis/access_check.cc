@@ -12,21 +12,21 @@ namespace {
 // Redis checks permissions, memory and replicas when it queues a command. The transaction is never executed.
 Result<> check_commands(Connection& redis, const KeyBuilder& keys) {
   const std::string key = keys.sync_lock_key(), channel = keys.changes_channel();
-  redis.queue({"WATCH", key});
+  redis.queue_command({"WATCH", key});
   TRYV(redis.execute({"MULTI"}));
-  redis.queue({"GET", key});
-  redis.queue({"HMGET", key, "a"});
-  redis.queue({"SCAN", "0"});
-  redis.queue({"SET", key, ""});
-  redis.queue({"HSET", key, "a", ""});
-  redis.queue({"INCRBY", key, "0"});
-  redis.queue({"ZADD", key, "0", "a"});
-  redis.queue({"ZRANGEBYSCORE", key, "0", "0"});
-  redis.queue({"ZREMRANGEBYSCORE", key, "0", "0"});
-  redis.queue({"PEXPIRE", key, "1"});
-  redis.queue({"DEL", key});
-  redis.queue({"UNLINK", key});
-  redis.queue({"PUBLISH", channel, ""});
+  redis.queue_command({"GET", key});
+  redis.queue_command({"HMGET", key, "a"});
+  redis.queue_command({"SCAN", "0"});
+  redis.queue_command({"SET", key, ""});
+  redis.queue_command({"HSET", key, "a", ""});
+  redis.queue_command({"INCRBY", key, "0"});
+  redis.queue_command({"ZADD", key, "0", "a"});
+  redis.queue_command({"ZRANGEBYSCORE", key, "0", "0"});
+  redis.queue_command({"ZREMRANGEBYSCORE", key, "0", "0"});
+  redis.queue_command({"PEXPIRE", key, "1"});
+  redis.queue_command({"DEL", key});
+  redis.queue_command({"UNLINK", key});
+  redis.queue_command({"PUBLISH", channel, ""});
   TRY(const std::vector<Reply> replies, redis.execute_pipeline());
   for (const Reply& reply : replies) {
     if (reply.kind != Reply::Kind::error) continue;
@@ -40,16 +40,16 @@ Result<> check_commands(Connection& redis, const KeyBuilder& keys) {
 
 Result<AccessCheckResult> check_access(const ConnectOptions& options, std::string_view key_prefix, const Clock& clock) {
   TRY(PrimaryConnection primary, connect_to_primary(options, {.clock = clock}));
-  AccessCheckResult result{.primary = to_string(primary.redis.address()), .warning = {}};
+  AccessCheckResult result{.primary_endpoint = to_string(primary.connection.address()), .warning = {}};
   // Some managed services do not permit INFO, which the nodes do not need.
-  const auto info = primary.redis.execute({"INFO"});
+  const auto info = primary.connection.execute({"INFO"});
   if (info && info->text.contains("cluster_enabled:1")) {
-    return fail(errors::RedisClusterMode{.server = result.primary});
+    return fail(errors::RedisClusterMode{.server = result.primary_endpoint});
   }
   if (info && info->text.contains("maxmemory_policy:allkeys")) {
-    result.warning = errors::RedisEvictsConfigs{.server = result.primary};
+    result.warning = errors::RedisEvictsConfigs{.server = result.primary_endpoint};
   }
-  TRYV(check_commands(primary.redis, KeyBuilder{std::string(key_prefix)}));
+  TRYV(check_commands(primary.connection, KeyBuilder{std::string(key_prefix)}));
   return result;
 }
 

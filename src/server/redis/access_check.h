@@ -12,7 +12,7 @@
 namespace cc::redis {
 
 struct AccessCheckResult {
-  std::string primary;  // host:port
+  std::string primary_endpoint;  // host:port
   std::optional<LocalizedMessage> warning;
 };
 

@@ -37,18 +37,18 @@ Reply to_reply(const redisReply& from) {
     case REDIS_REPLY_STRING:
     case REDIS_REPLY_STATUS:
     case REDIS_REPLY_ERROR:
-      reply.kind = from.type == REDIS_REPLY_ERROR ? Reply::Kind::error : Reply::Kind::text;
+      reply.kind = from.type == REDIS_REPLY_ERROR ? Reply::Kind::error : Reply::Kind::string;
       reply.text.assign(from.str, from.len);
       break;
     case REDIS_REPLY_INTEGER:
-      reply.kind = Reply::Kind::number;
-      reply.number = from.integer;
+      reply.kind = Reply::Kind::integer;
+      reply.integer = from.integer;
       break;
     case REDIS_REPLY_ARRAY:
-      reply.kind = Reply::Kind::list;
-      reply.items.reserve(from.elements);
+      reply.kind = Reply::Kind::array;
+      reply.elements.reserve(from.elements);
       for (std::size_t i = 0; i < from.elements; ++i)
-        reply.items.push_back(to_reply(*from.element[i]));
+        reply.elements.push_back(to_reply(*from.element[i]));
       break;
     default:
       break;
@@ -64,7 +64,7 @@ std::string to_string(const HostAndPort& address) {
 
 struct Connection::Impl {
   HostAndPort address;
-  RequestTimeout timeout;
+  CancellableTimeout timeout;
   TlsOptions tls;
   std::unique_ptr<redisContext, ContextDeleter> context{};
   std::optional<RedisSocket> stream{};
@@ -126,7 +126,7 @@ struct Connection::Impl {
     }
   }
 
-  void queue(std::initializer_list<std::string_view> command) {
+  void queue_command(std::initializer_list<std::string_view> command) {
     std::vector<const char*> args;
     std::vector<std::size_t> sizes;
     for (const std::string_view arg : command) {
@@ -153,14 +153,14 @@ struct Connection::Impl {
       if (!remaining.empty()) {
         const auto sent = stream->send(remaining);
         if (!sent) return make_error(sent.error());
-        remaining.remove_prefix(sent->bytes);
+        remaining.remove_prefix(sent->bytes_transferred);
         events = remaining.empty() ? short{0} : std::max(sent->poll_events, short{POLLOUT});
       }
       std::array<char, 16u << 10> buffer;
       const auto received = stream->receive(buffer.data(), buffer.size());
       if (!received) return make_error(received.error());
-      if (received->bytes == 0) TRYV(wait_for(static_cast<short>(events | received->poll_events), deadline));
-      if (redisReaderFeed(context->reader, buffer.data(), received->bytes) != REDIS_OK)
+      if (received->bytes_transferred == 0) TRYV(wait_for(static_cast<short>(events | received->poll_events), deadline));
+      if (redisReaderFeed(context->reader, buffer.data(), received->bytes_transferred) != REDIS_OK)
         return make_error(errors::RedisNoMemory{});
       TRYV(take_replies(replies));
     }
@@ -185,7 +185,7 @@ Connection::Connection(Connection&&) noexcept = default;
 Connection& Connection::operator=(Connection&&) noexcept = default;
 Connection::~Connection() = default;
 
-Result<Connection> Connection::connect(const HostAndPort& address, std::string_view password, RequestTimeout timeout,
+Result<Connection> Connection::connect(const HostAndPort& address, std::string_view password, CancellableTimeout timeout,
                              const TlsOptions& tls, std::string_view username) {
   auto impl = std::make_unique<Impl>(Impl{.address = address, .timeout = std::move(timeout), .tls = tls});
   TRYV(impl->open(impl->make_deadline()));
@@ -198,8 +198,8 @@ Result<Connection> Connection::connect(const HostAndPort& address, std::string_v
   return redis;
 }
 
-void Connection::queue(std::initializer_list<std::string_view> command) {
-  impl_->queue(command);
+void Connection::queue_command(std::initializer_list<std::string_view> command) {
+  impl_->queue_command(command);
 }
 
 Result<std::vector<Reply>> Connection::execute_pipeline() {
@@ -207,27 +207,27 @@ Result<std::vector<Reply>> Connection::execute_pipeline() {
 }
 
 Result<Reply> Connection::execute(std::initializer_list<std::string_view> command) {
-  queue(command);
+  queue_command(command);
   TRY(auto replies, execute_pipeline());
   if (replies.back().kind == Reply::Kind::error) return impl_->server_error(replies.back().text);
   return std::move(replies.back());
 }
 
 void Connection::begin_transaction() {
-  queue({"MULTI"});
+  queue_command({"MULTI"});
 }
 
-Result<bool> Connection::commit() {
-  queue({"EXEC"});
+Result<bool> Connection::try_commit() {
+  queue_command({"EXEC"});
   TRY(const auto replies, execute_pipeline());
   // The error of a single command says more than the EXECABORT that follows.
   for (const Reply& reply : replies) {
     if (reply.kind == Reply::Kind::error) return impl_->server_error(reply.text);
   }
-  for (const Reply& done : replies.back().items) {
+  for (const Reply& done : replies.back().elements) {
     if (done.kind == Reply::Kind::error) return impl_->server_error(done.text);
   }
-  return replies.back().kind == Reply::Kind::list;
+  return replies.back().kind == Reply::Kind::array;
 }
 
 const HostAndPort& Connection::address() const {

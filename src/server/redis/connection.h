@@ -24,15 +24,15 @@ namespace cc::redis {
 std::string to_string(const HostAndPort& address);
 
 struct Reply {
-  enum class Kind { nil, text, number, list, error };
+  enum class Kind { nil, string, integer, array, error };
   Kind kind = Kind::nil;
   std::string text;  // for an error: the message from Redis, "READONLY You can't …"
-  std::int64_t number = 0;
-  std::vector<Reply> items;
+  std::int64_t integer = 0;
+  std::vector<Reply> elements;
 };
 
 // The time limit for one exchange, and a way to cancel it. `clock` must outlive all users.
-struct RequestTimeout {
+struct CancellableTimeout {
   const Clock& clock;
   std::stop_token stop = {};
   std::chrono::milliseconds duration{3000};
@@ -43,24 +43,24 @@ struct RequestTimeout {
 class Connection {
  public:
   // Connects, and authenticates if there is a password. An empty `username` is the default user.
-  static Result<Connection> connect(const HostAndPort& address, std::string_view password, RequestTimeout timeout,
+  static Result<Connection> connect(const HostAndPort& address, std::string_view password, CancellableTimeout timeout,
                                const TlsOptions& tls = {}, std::string_view username = {});
   Connection(Connection&&) noexcept;
   Connection& operator=(Connection&&) noexcept;
   ~Connection();
 
   // Adds a command to the next exchange.
-  void queue(std::initializer_list<std::string_view> command);
+  void queue_command(std::initializer_list<std::string_view> command);
   // Sends all added commands, and returns their replies in order. Errors from Redis are replies, too.
   Result<std::vector<Reply>> execute_pipeline();
 
   // Sends one command after the added ones, and returns its reply. An error from Redis is returned as an Error.
   Result<Reply> execute(std::initializer_list<std::string_view> command);
 
-  // A transaction: begin_transaction(), queue() its commands, commit(). commit() returns false, and changes nothing, if another
+  // A transaction: begin_transaction(), queue_command() its commands, try_commit(). try_commit() returns false, and changes nothing, if another
   // client has changed a watched key. Returns an error if any command was refused.
   void begin_transaction();
-  Result<bool> commit();
+  Result<bool> try_commit();
 
   const HostAndPort& address() const;
 

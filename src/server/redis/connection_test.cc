@@ -23,15 +23,15 @@ TEST_F(RedisTest, RoundTripsBytes) {
   ASSERT_TRUE(redis.execute({"SET", "key", bytes}));
   EXPECT_EQ(redis.execute({"GET", "key"})->text, bytes);
   EXPECT_EQ(redis.execute({"GET", "none"})->kind, Reply::Kind::nil);
-  EXPECT_EQ(redis.execute({"INCRBY", "n", "-7"})->number, -7);
+  EXPECT_EQ(redis.execute({"INCRBY", "n", "-7"})->integer, -7);
   ASSERT_TRUE(redis.execute({"SET", "empty", std::string_view()}));
-  EXPECT_EQ(redis.execute({"GET", "empty"})->kind, Reply::Kind::text);
+  EXPECT_EQ(redis.execute({"GET", "empty"})->kind, Reply::Kind::string);
 }
 
 TEST_F(RedisTest, PipelinesCommandsOfAnySizeInOrder) {
   const std::string large(1 << 20, 'x');
   for (int i = 0; i < 20; ++i)
-    redis.queue({"ECHO", std::to_string(i) + large});
+    redis.queue_command({"ECHO", std::to_string(i) + large});
   const auto replies = redis.execute_pipeline();
   ASSERT_TRUE(replies) << replies.error().message;
   ASSERT_EQ(replies->size(), 20u);
@@ -51,36 +51,36 @@ TEST_F(RedisTest, AppliesATransactionCompletelyOrNotAtAll) {
   ASSERT_TRUE(redis.execute({"WATCH", "watched"}));
   ASSERT_TRUE(server.connect()->execute({"SET", "watched", "by another"}));
   redis.begin_transaction();
-  redis.queue({"SET", "mine", "1"});
-  EXPECT_FALSE(redis.commit().value()) << "another client has changed it";
-  EXPECT_EQ(redis.execute({"EXISTS", "mine"})->number, 0);
+  redis.queue_command({"SET", "mine", "1"});
+  EXPECT_FALSE(redis.try_commit().value()) << "another client has changed it";
+  EXPECT_EQ(redis.execute({"EXISTS", "mine"})->integer, 0);
 
   redis.begin_transaction();
-  redis.queue({"SET", "mine", "1"});
-  EXPECT_TRUE(redis.commit().value());
+  redis.queue_command({"SET", "mine", "1"});
+  EXPECT_TRUE(redis.try_commit().value());
 
   redis.begin_transaction();
-  redis.queue({"SET"});
-  EXPECT_THAT(redis.commit().error().message, HasSubstr("wrong number of arguments"));
+  redis.queue_command({"SET"});
+  EXPECT_THAT(redis.try_commit().error().message, HasSubstr("wrong number of arguments"));
   redis.begin_transaction();
-  redis.queue({"HSET", "mine", "is", "no hash"});
-  EXPECT_THAT(redis.commit().error().message, HasSubstr("WRONGTYPE"));
+  redis.queue_command({"HSET", "mine", "is", "no hash"});
+  EXPECT_THAT(redis.try_commit().error().message, HasSubstr("WRONGTYPE"));
 }
 
 TEST_F(RedisTest, StopsWaitingAtTheTimeout) {
   Connection hasty = server.connect({.clock = clock, .duration = 100ms}).value();
-  server.signal(SIGSTOP);
+  server.send_signal(SIGSTOP);
   EXPECT_THAT(hasty.execute({"PING"}).error(), HasReason("redis_timed_out"));
-  server.signal(SIGCONT);
+  server.send_signal(SIGCONT);
 }
 
 TEST_F(RedisTest, StopsWaitingAfterAStopRequest) {
   std::stop_source stop;
   Connection patient = server.connect({.clock = clock, .stop = stop.get_token(), .duration = 1h}).value();
-  server.signal(SIGSTOP);
+  server.send_signal(SIGSTOP);
   std::jthread stops([&] { stop.request_stop(); });
   EXPECT_THAT(patient.execute({"PING"}).error(), HasReason("redis_no_longer_needed"));
-  server.signal(SIGCONT);
+  server.send_signal(SIGCONT);
 }
 
 TEST_F(RedisTest, ReportsALostServer) {
@@ -93,15 +93,15 @@ TEST_F(RedisTest, AcceptsAServerOnlyIfItIsThePrimary) {
   const ConnectOptions alone{.address = server.address()};
   auto found = connect_to_primary(alone, {.clock = clock});
   ASSERT_TRUE(found) << found.error().message;
-  EXPECT_TRUE(verify_primary(found->redis, alone, {.clock = clock}));
+  EXPECT_TRUE(verify_primary(found->connection, alone, {.clock = clock}));
 
   ASSERT_TRUE(redis.execute({"REPLICAOF", "127.0.0.1", "1"}));
-  EXPECT_THAT(verify_primary(found->redis, alone, {.clock = clock}).error(), HasReason("redis_not_primary"));
+  EXPECT_THAT(verify_primary(found->connection, alone, {.clock = clock}).error(), HasReason("redis_not_primary"));
   EXPECT_FALSE(connect_to_primary(alone, {.clock = clock}));
 }
 
 TEST_F(RedisTest, NamesEachSentinelThatDoesNotAnswer) {
-  const ConnectOptions options{.address = {}, .sentinels = {{"127.0.0.1", 1}, server.address()}, .sentinel_primary = "main"};
+  const ConnectOptions options{.address = {}, .sentinels = {{"127.0.0.1", 1}, server.address()}, .sentinel_primary_name = "main"};
   EXPECT_THAT(connect_to_primary(options, {.clock = clock}).error().message,
               testing::AllOf(HasSubstr("127.0.0.1:1: Connection refused"), HasSubstr(to_string(server.address()))));
 }
@@ -129,8 +129,8 @@ TEST_F(RedisTlsTest, ConnectsWithTls) {
   EXPECT_EQ(redis.execute({"GET", "large"})->text, large);
   redis.begin_transaction();
   for (int i = 0; i < 1000; ++i)
-    redis.queue({"INCR", "number"});
-  EXPECT_TRUE(redis.commit().value());
+    redis.queue_command({"INCR", "number"});
+  EXPECT_TRUE(redis.try_commit().value());
   EXPECT_EQ(redis.execute({"GET", "number"})->text, "1000");
 }
 

@@ -15,18 +15,18 @@ namespace cc::redis {
 class EdgeCopy {
  public:
   // Starts to monitor the copy; nodes that do not lead do nothing else.
-  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::Source& source, const Clock& clock)
-      : writer_(options, {key_prefix}, source, status_, clock),
-        monitor_(options, {key_prefix}, source.state_file, status_, clock) {}
+  EdgeCopy(const ConnectOptions& options, const std::string& key_prefix, const EdgeCopyWriter::StateSource& source, const Clock& clock)
+      : writer_(options, {key_prefix}, source, status_tracker_, clock),
+        monitor_(options, {key_prefix}, source.state_file, status_tracker_, clock) {}
 
   // Called on the leader: writes the copy until `stop` is requested.
-  void run_writer(const std::stop_token& stop, std::uint64_t term) { writer_.run(stop, term); }
+  void run_writer(const std::stop_token& stop, std::uint64_t raft_term) { writer_.run(stop, raft_term); }
 
   // Thread-safe; does not block.
-  ProjectionStatus status() const { return status_.get(); }
+  ProjectionStatus status() const { return status_tracker_.snapshot(); }
 
  private:
-  StatusTracker status_;
+  StatusTracker status_tracker_;
   EdgeCopyWriter writer_;
   EdgeCopyMonitor monitor_;
 };

@@ -19,13 +19,13 @@ constexpr milliseconds kMonitorReadTimeout = 10s;
 
 }  // namespace
 
-EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status, const Clock& clock)
+EdgeCopyMonitor::EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status_tracker, const Clock& clock)
     : options_(std::move(options)),
       keys_(std::move(keys)),
-      status_(status),
+      status_tracker_(status_tracker),
       clock_(clock),
       feed_(state_file),
-      address_(options_.sentinels.empty() ? to_string(options_.address) : options_.sentinel_primary),
+      primary_endpoint_(options_.sentinels.empty() ? to_string(options_.address) : options_.sentinel_primary_name),
       missing_since_(clock.wall_time()),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
@@ -39,16 +39,16 @@ void EdgeCopyMonitor::run(const std::stop_token& stop) {
     if (stop.stop_requested()) return;
     report_endpoints(error);
     if (!polled) primary_.reset();
-    if (status_.set_read_error(error) && !polled)
+    if (status_tracker_.set_read_error(error) && !polled)
       kLog.debug("cannot check the edge copy", {{"reason", polled.error()}});
   }
 }
 
 Result<> EdgeCopyMonitor::poll(const std::stop_token& stop) {
-  const std::uint64_t writes = status_.write_count();
+  const std::uint64_t writes = status_tracker_.write_count();
   const Deadline deadline(clock_, clock_.now() + kMonitorReadTimeout, stop);
   // Reads the state first: commits during the check do not make the copy look outdated.
-  TRY(const EdgeCopyPosition state, read_state_position(feed_, deadline));
+  TRY(const EdgeCopyPosition state, read_local_position(feed_, deadline));
   const auto found = fetch_position(stop);
   if (!found) primary_.reset();
   if (found && state.cluster_id.empty()) return {};
@@ -60,48 +60,48 @@ Result<> EdgeCopyMonitor::poll(const std::stop_token& stop) {
     last_position_ = {};
   }
   TRY(const milliseconds lag, compute_lag(state, deadline));
-  status_.record_poll(writes, last_position_.revision, state.revision - std::min(state.revision, last_position_.revision), lag);
+  status_tracker_.record_poll(writes, last_position_.revision, state.revision - std::min(state.revision, last_position_.revision), lag);
   const bool stalled =
-      stall_.is_stalled(to_feed_position(last_position_), last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());
+      stall_detector_.check_stalled(to_feed_position(last_position_), last_position_.cluster_id.empty() || last_position_.release_id < state.release_id, clock_.now());
   if (!found) return fail(found.error());
   if (foreign) return check_cluster_id(**found, state.cluster_id, keys_);
   // Changes nothing, because the key does not exist. Redis refuses it like any write: without enough replicas, memory
   // or disk space, or without the permission.
-  TRYV(primary_->redis.execute({"SET", keys_.probe_key(), "", "XX"}));
-  if (stalled && !status_.get().is_writer) return fail(Code::unavailable, std::string(state::kProjectionStalledMessage));
+  TRYV(primary_->connection.execute({"SET", keys_.probe_key(), "", "XX"}));
+  if (stalled && !status_tracker_.snapshot().is_writer) return fail(Code::unavailable, std::string(state::kProjectionStalledMessage));
   return {};
 }
 
 Result<OptionalPosition> EdgeCopyMonitor::fetch_position(const std::stop_token& stop) {
-  const RequestTimeout timeout{.clock = clock_, .stop = stop};
-  if (primary_ && !verify_primary(primary_->redis, options_, timeout)) primary_.reset();
+  const CancellableTimeout timeout{.clock = clock_, .stop = stop};
+  if (primary_ && !verify_primary(primary_->connection, options_, timeout)) primary_.reset();
   if (!primary_) {
     TRY(primary_, connect_to_primary(options_, timeout));
-    address_ = to_string(primary_->redis.address());
+    primary_endpoint_ = to_string(primary_->connection.address());
   }
-  return read_position(primary_->redis, keys_);
+  return read_position(primary_->connection, keys_);
 }
 
 // The age of the oldest release that the copy lacks.
-Result<milliseconds> EdgeCopyMonitor::compute_lag(const EdgeCopyPosition& state, const Deadline& deadline) {
+Result<milliseconds> EdgeCopyMonitor::compute_lag(const EdgeCopyPosition& local_position, const Deadline& deadline) {
   if (last_position_.cluster_id.empty()) return std::max(clock_.wall_time() - missing_since_, 0ms);
-  if (last_position_.release_id >= state.release_id) return 0ms;
-  TRY(const auto batch, feed_.read(to_feed_position(last_position_), {.max_releases = 1}, deadline));
+  if (last_position_.release_id >= local_position.release_id) return 0ms;
+  TRY(const auto batch, feed_.read_batch(to_feed_position(last_position_), {.max_releases = 1}, deadline));
   if (batch.releases.empty()) return 0ms;
   return std::max(clock_.wall_time() - batch.releases.front().committed_at, 0ms);
 }
 
 void EdgeCopyMonitor::report_endpoints(const std::string& error) {
   std::vector<ProjectionStatus::Endpoint> endpoints;
-  endpoints.push_back({.address = address_,
+  endpoints.push_back({.address = primary_endpoint_,
                        .role = primary_ ? "primary" : "",
                        .revision = primary_ ? last_position_.revision : 0,
                        .error = primary_ ? "" : error});
   if (primary_) {
-    for (const std::string& replica : primary_->replicas)
+    for (const std::string& replica : primary_->replica_endpoints)
       endpoints.push_back({.address = replica, .role = "replica"});
   }
-  status_.update([&](ProjectionStatus& status) { status.endpoints = std::move(endpoints); });
+  status_tracker_.update([&](ProjectionStatus& status) { status.endpoints = std::move(endpoints); });
 }
 
-}  // namespace cc::redis
+}  // namespace cc::connection

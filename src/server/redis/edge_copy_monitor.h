@@ -19,26 +19,26 @@ namespace cc::redis {
 class EdgeCopyMonitor {
  public:
   // Starts immediately. Arguments passed by reference must outlive this object.
-  EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status, const Clock& clock);
+  EdgeCopyMonitor(ConnectOptions options, KeyBuilder keys, const Path& state_file, StatusTracker& status_tracker, const Clock& clock);
   ~EdgeCopyMonitor();  // stops soon, and joins the thread
 
  private:
   void run(const std::stop_token& stop);
   Result<> poll(const std::stop_token& stop);
   Result<OptionalPosition> fetch_position(const std::stop_token& stop);
-  Result<std::chrono::milliseconds> compute_lag(const EdgeCopyPosition& state, const Deadline& deadline);
+  Result<std::chrono::milliseconds> compute_lag(const EdgeCopyPosition& local_position, const Deadline& deadline);
   void report_endpoints(const std::string& error);
 
   ConnectOptions options_;
   KeyBuilder keys_;
-  StatusTracker& status_;
+  StatusTracker& status_tracker_;
   const Clock& clock_;
   state::ChangeFeed feed_;
   std::optional<PrimaryConnection> primary_;
-  std::string address_;  // last known address of the primary
+  std::string primary_endpoint_;  // last known address of the primary
   EdgeCopyPosition last_position_;        // last known position
   Timestamp missing_since_;   // start of the time without a complete copy
-  state::StallDetector stall_;
+  state::StallDetector stall_detector_;
   std::jthread thread_;
 };
 

@@ -30,34 +30,34 @@ namespace cc::redis {
 class EdgeCopyWriter {
  public:
   // The source of the copy.
-  struct Source {
+  struct StateSource {
     Path state_file;
     EventNotifier& commit_notifier;  // notified after each commit to the state
     // Waits until the state has everything that any node may have written to Redis; false if that is not possible
     // now.
-    std::function<bool()> catch_up;
+    std::function<bool()> wait_until_caught_up;
   };
-  EdgeCopyWriter(ConnectOptions options, KeyBuilder keys, Source source, StatusTracker& status, const Clock& clock);
+  EdgeCopyWriter(ConnectOptions options, KeyBuilder keys, StateSource source, StatusTracker& status_tracker, const Clock& clock);
 
-  // Runs until `stop` is requested, and returns soon after that. `term` must be greater than in earlier calls.
-  void run(const std::stop_token& stop, std::uint64_t term);
+  // Runs until `stop` is requested, and returns soon after that. `raft_term` must be greater than in earlier calls.
+  void run(const std::stop_token& stop, std::uint64_t raft_term);
 
  private:
   // Returns after an error of the connection or of the data.
-  Result<> write_loop(const std::stop_token& stop, std::uint64_t term);
-  Result<> wait_for_cluster(const std::stop_token& stop);
-  Result<> refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t term);
-  Result<> reconcile_position(Connection& redis, const OptionalPosition& stored, const std::stop_token& stop, std::uint64_t term);
-  Result<bool> matches_local_history(const EdgeCopyPosition& stored, const Deadline& deadline);
+  Result<> write_loop(const std::stop_token& stop, std::uint64_t raft_term);
+  Result<> wait_for_cluster_init(const std::stop_token& stop);
+  Result<> refresh_position(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);
+  Result<> reconcile_position(Connection& redis, const OptionalPosition& stored_position, const std::stop_token& stop, std::uint64_t raft_term);
+  Result<bool> matches_local_history(const EdgeCopyPosition& stored_position, const Deadline& deadline);
   // Returns whether there was something to write; then position_ is the new position.
-  Result<bool> write_next_batch(Connection& redis, const std::stop_token& stop, std::uint64_t term);
+  Result<bool> write_next_batch(Connection& redis, const std::stop_token& stop, std::uint64_t raft_term);
   Result<bool> write_batch(Connection& redis, const state::FeedBatch& batch, const EdgeCopyPosition& position);
-  void report_written(const state::FeedBatch& batch);
+  void record_batch(const state::FeedBatch& batch);
 
   ConnectOptions options_;
   KeyBuilder keys_;
-  Source source_;
-  StatusTracker& status_;
+  StateSource source_;
+  StatusTracker& status_tracker_;
   const Clock& clock_;
   state::ChangeFeed feed_;
   EdgeCopyPosition position_;                      // the position in Redis, as last known

@@ -24,25 +24,25 @@ constexpr auto kOther = "prod/shop/default/other.yaml";
 class RedisCopyTest : public state::StateTest {
  protected:
   struct Leader {
-    Leader(RedisCopyTest& test, std::uint64_t term)
+    Leader(RedisCopyTest& test, std::uint64_t raft_term)
         : copy(test.options, test.keys,
                {.state_file = test.file,
                 .commit_notifier = test.committed,
-                .catch_up = [&test] { return test.caught_up.load(); }},
+                .wait_until_caught_up = [&test] { return test.caught_up.load(); }},
                status, test.clock),
-          thread([this, term](const std::stop_token& stop) { copy.run(stop, term); }) {}
+          thread([this, raft_term](const std::stop_token& stop) { copy.run(stop, raft_term); }) {}
     StatusTracker status;
     EdgeCopyWriter copy;
     std::jthread thread;
   };
-  Leader& lead(std::uint64_t term = 1) { return leaders.emplace_back(*this, term); }
+  Leader& lead(std::uint64_t raft_term = 1) { return leaders.emplace_back(*this, raft_term); }
 
   void publish(const std::string& key, const std::string& content) {
     run_ok(commands.publish(key, content));
     committed.notify();
   }
   void remove(const std::string& key) {
-    run_ok(commands.remove(key));
+    run_ok(commands.delete_config(key));
     committed.notify();
   }
 
@@ -63,7 +63,7 @@ class RedisCopyTest : public state::StateTest {
       // While subscribed, messages are mixed with the replies.
       const auto reply = subscriber.execute({"PING"});
       if (!reply) break;
-      if (reply->items.size() == 3 && reply->items[0].text == "message") messages.push_back(reply->items[2].text);
+      if (reply->elements.size() == 3 && reply->elements[0].text == "message") messages.push_back(reply->elements[2].text);
     }
     return messages;
   }
@@ -85,14 +85,14 @@ TEST_F(RedisCopyTest, CopiesPublishedConfigsAndEachChange) {
   lead();
   wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 1\n");
-  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kOther), keys.meta_key(kOther)})->number, 0);
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kOther), keys.meta_key(kOther)})->integer, 0);
   publish(kKey, "a: 2\n");
   wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 2\n");
   EXPECT_EQ(redis.execute({"HGET", keys.meta_key(kKey), "version"})->text, "2");
   remove(kKey);
   wait_for_sync();
-  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kKey), keys.meta_key(kKey)})->number, 0);
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kKey), keys.meta_key(kKey)})->integer, 0);
 }
 
 TEST_F(RedisCopyTest, ContainsSecretConfigsWithoutTheirContent) {
@@ -103,10 +103,10 @@ TEST_F(RedisCopyTest, ContainsSecretConfigsWithoutTheirContent) {
     committed.notify();
   };
   const auto is_hidden = [&](const std::string& key) {
-    EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(key)})->number, 0);
-    EXPECT_EQ(redis.execute({"HMGET", keys.meta_key(key), "md5", "sha256", "size"})->items[0].text, "");
+    EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(key)})->integer, 0);
+    EXPECT_EQ(redis.execute({"HMGET", keys.meta_key(key), "md5", "sha256", "size"})->elements[0].text, "");
     std::vector<std::string> fields;
-    for (const Reply& field : redis.execute({"HKEYS", keys.meta_key(key)})->items)
+    for (const Reply& field : redis.execute({"HKEYS", keys.meta_key(key)})->elements)
       fields.push_back(field.text);
     EXPECT_THAT(fields,
                 testing::UnorderedElementsAre("version", "revision", "format", "time", "author", "comment", "secret"));
@@ -134,7 +134,7 @@ TEST_F(RedisCopyTest, ContainsSecretConfigsWithoutTheirContent) {
   committed.notify();
   wait_for_sync();
   EXPECT_EQ(content(kOther), "a: 2\n");
-  EXPECT_EQ(redis.execute({"HEXISTS", keys.meta_key(kOther), "secret"})->number, 0);
+  EXPECT_EQ(redis.execute({"HEXISTS", keys.meta_key(kOther), "secret"})->integer, 0);
 }
 
 TEST_F(RedisCopyTest, IsWrittenOnceWithTwoLeaders) {
@@ -159,15 +159,15 @@ TEST_F(RedisCopyTest, IsFilledByTheNewerOfTwoLeaders) {
   publish(kKey, "a: 1\n");
   const state::ChangeFeed feed(file);
   ASSERT_TRUE(redis.execute({"SET", keys.sync_lock_key(), "7 of another"}));
-  const auto older = full_sync(redis, keys, feed, std::nullopt, 6, clock, {});
+  const auto older = run_full_sync(redis, keys, feed, std::nullopt, 6, clock, {});
   ASSERT_FALSE(older);
   EXPECT_EQ(older.error().code, Code::conflict);
   EXPECT_EQ(content(kKey), "");
-  const auto newer = full_sync(redis, keys, feed, std::nullopt, 8, clock, {});
+  const auto newer = run_full_sync(redis, keys, feed, std::nullopt, 8, clock, {});
   ASSERT_TRUE(newer) << newer.error().message;
   EXPECT_EQ(content(kKey), "a: 1\n");
   EXPECT_EQ(position(), *newer);
-  EXPECT_FALSE(full_sync(redis, keys, feed, std::nullopt, 9, clock, {})) << "there is a copy now";
+  EXPECT_FALSE(run_full_sync(redis, keys, feed, std::nullopt, 9, clock, {})) << "there is a copy now";
 }
 
 TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
@@ -175,13 +175,13 @@ TEST_F(RedisCopyTest, IsKeptWhileTheStateIsBehindIt) {
   caught_up = false;
   ASSERT_TRUE(redis.execute({"SET", keys.content_key(kKey), "of a leader that knew more"}));
   queue_write_position(redis, keys,
-                     {.cluster_id = state::ChangeFeed(file).read({}, {}, {})->cluster_id,
+                     {.cluster_id = state::ChangeFeed(file).read_batch({}, {}, {})->cluster_id,
                       .release_id = 50,
                       .release_revision = 50,
                       .revision = 50});
   ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
-  ASSERT_TRUE(eventually([&] { return HasReason("edge_copy_node_behind").matches(leader.status.get().error); }));
+  ASSERT_TRUE(eventually([&] { return HasReason("edge_copy_node_behind").matches(leader.status.snapshot().error); }));
   EXPECT_EQ(content(kKey), "of a leader that knew more");
   caught_up = true;
   wait_for_sync();
@@ -193,9 +193,9 @@ TEST_F(RedisCopyTest, KeepsTheCopyOfAnotherCluster) {
   queue_write_position(redis, keys, {.cluster_id = "another", .release_id = 1, .release_revision = 1, .revision = 1});
   ASSERT_TRUE(redis.execute_pipeline());
   Leader& leader = lead();
-  ASSERT_TRUE(eventually([&] { return !leader.status.get().error.empty(); }));
-  EXPECT_THAT(leader.status.get().error, HasReason("edge_copy_of_other_cluster"));
-  EXPECT_EQ(redis.execute({"DBSIZE"})->number, 1);
+  ASSERT_TRUE(eventually([&] { return !leader.status.snapshot().error.empty(); }));
+  EXPECT_THAT(leader.status.snapshot().error, HasReason("edge_copy_of_other_cluster"));
+  EXPECT_EQ(redis.execute({"DBSIZE"})->integer, 1);
 }
 
 TEST_F(RedisCopyTest, ContinuesFromAnOlderPosition) {
@@ -207,14 +207,14 @@ TEST_F(RedisCopyTest, ContinuesFromAnOlderPosition) {
   publish(kOther, "b: 1\n");
   wait_for_sync();
   redis.begin_transaction();  // like a replica without the last two
-  redis.queue({"SET", keys.content_key(kKey), "a: 1\n"});
-  redis.queue({"DEL", keys.content_key(kOther), keys.meta_key(kOther)});
+  redis.queue_command({"SET", keys.content_key(kKey), "a: 1\n"});
+  redis.queue_command({"DEL", keys.content_key(kOther), keys.meta_key(kOther)});
   queue_write_position(redis, keys, before);
-  ASSERT_TRUE(redis.commit().value());
+  ASSERT_TRUE(redis.try_commit().value());
   wait_for_sync();
   EXPECT_EQ(content(kKey), "a: 2\n");
   EXPECT_EQ(content(kOther), "b: 1\n");
-  EXPECT_EQ(leader.status.get().rewinds, 1u);
+  EXPECT_EQ(leader.status.snapshot().rewind_count, 1u);
 }
 
 TEST_F(RedisCopyTest, DeletesOnlyItsOwnKeysWithAnyPrefix) {
@@ -225,8 +225,8 @@ TEST_F(RedisCopyTest, DeletesOnlyItsOwnKeysWithAnyPrefix) {
   publish(kKey, "a: 1\n");
   lead();
   wait_for_sync();
-  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kOther), keys.meta_key(kOther)})->number, 0);
-  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kKey), keys.prefix + "else", "ax[b]y\\:content:z"})->number, 3);
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kOther), keys.meta_key(kOther)})->integer, 0);
+  EXPECT_EQ(redis.execute({"EXISTS", keys.content_key(kKey), keys.prefix + "else", "ax[b]y\\:content:z"})->integer, 3);
 }
 
 TEST_F(RedisCopyTest, IsCompleteAfterManyPublishes) {
@@ -235,7 +235,7 @@ TEST_F(RedisCopyTest, IsCompleteAfterManyPublishes) {
                           "text"));
   lead();
   wait_for_sync();
-  EXPECT_EQ(redis.execute({"DBSIZE"})->number, 2 * 1200 + 1);
+  EXPECT_EQ(redis.execute({"DBSIZE"})->integer, 2 * 1200 + 1);
   EXPECT_TRUE(content("prod/shop/default/1199.txt").ends_with("x1199"));
 }
 

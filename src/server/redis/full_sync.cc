@@ -34,22 +34,22 @@ std::string make_scan_pattern(std::string_view prefix) {
 
 class FullSync {
  public:
-  FullSync(Connection& redis, const KeyBuilder& keys, std::uint64_t term)
-      : redis_(redis), keys_(keys), term_(term), lock_token_(fmt::format("{} {}", term, random_id())) {}
+  FullSync(Connection& redis, const KeyBuilder& keys, std::uint64_t raft_term)
+      : redis_(redis), keys_(keys), term_(raft_term), lock_token_(fmt::format("{} {}", raft_term, random_id())) {}
 
   Result<> acquire_lock(const OptionalPosition& expected) {
-    redis_.queue({"WATCH", keys_.position_key(), keys_.sync_lock_key()});
+    redis_.queue_command({"WATCH", keys_.position_key(), keys_.sync_lock_key()});
     queue_read_position(redis_, keys_);
-    redis_.queue({"GET", keys_.sync_lock_key()});
+    redis_.queue_command({"GET", keys_.sync_lock_key()});
     TRY(const auto replies, redis_.execute_pipeline());
     TRY(const auto position, decode_position(replies[1], keys_));
     const std::string& other = replies[2].text;
-    const auto term = parse_uint(std::string_view(other).substr(0, other.find(' ')), "the term");
+    const auto raft_term = parse_uint(std::string_view(other).substr(0, other.find(' ')), "the term");
     if (position != expected) return concurrent_write_error();
-    if (term && *term > term_) return fail(errors::EdgeCopyNewerLeader{});
+    if (raft_term && *raft_term > term_) return fail(errors::EdgeCopyNewerLeader{});
     redis_.begin_transaction();
-    redis_.queue({"DEL", keys_.position_key()});
-    redis_.queue({"SET", keys_.sync_lock_key(), lock_token_, "PX", kLockTtlMs});
+    redis_.queue_command({"DEL", keys_.position_key()});
+    redis_.queue_command({"SET", keys_.sync_lock_key(), lock_token_, "PX", kLockTtlMs});
     return commit();
   }
 
@@ -67,7 +67,7 @@ class FullSync {
     if (pending_ == 0) return {};
     pending_ = 0;
     bytes_ = 0;
-    redis_.queue({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});
+    redis_.queue_command({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});
     return commit();
   }
 
@@ -77,12 +77,12 @@ class FullSync {
     std::size_t removed = 0;
     std::string cursor = "0";
     do {
-      redis_.queue({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});  // scanning may take long
+      redis_.queue_command({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});  // scanning may take long
       TRY(const Reply reply, redis_.execute({"SCAN", cursor, "MATCH", pattern, "COUNT", "1000"}));
-      if (reply.items.size() != 2) return fail(Code::internal, "unexpected reply from Redis to SCAN");
-      cursor = reply.items[0].text;
+      if (reply.elements.size() != 2) return fail(Code::internal, "unexpected reply from Redis to SCAN");
+      cursor = reply.elements[0].text;
       std::vector<std::string> stale_keys;
-      for (const Reply& key : reply.items[1].items) {
+      for (const Reply& key : reply.elements[1].elements) {
         if (is_stale_key(key.text)) stale_keys.push_back(key.text);
       }
       TRYV(remove(stale_keys));
@@ -94,7 +94,7 @@ class FullSync {
   Result<> finish(const EdgeCopyPosition& position) {
     TRYV(begin());
     queue_write_position(redis_, keys_, position);
-    redis_.queue({"DEL", keys_.sync_lock_key()});
+    redis_.queue_command({"DEL", keys_.sync_lock_key()});
     queue_resync_message(redis_, keys_, position.revision);
     return commit();
   }
@@ -106,14 +106,14 @@ class FullSync {
 
   // Begins a transaction that succeeds only if the mark has not changed.
   Result<> begin() {
-    redis_.queue({"WATCH", keys_.sync_lock_key()});
+    redis_.queue_command({"WATCH", keys_.sync_lock_key()});
     TRY(const Reply token, redis_.execute({"GET", keys_.sync_lock_key()}));
     if (token.text != lock_token_) return concurrent_write_error();
     redis_.begin_transaction();
     return {};
   }
   Result<> commit() {
-    TRY(const bool done, redis_.commit());
+    TRY(const bool done, redis_.try_commit());
     if (!done) return concurrent_write_error();
     return {};
   }
@@ -128,8 +128,8 @@ class FullSync {
     if (stale_keys.empty()) return {};
     TRYV(begin());
     for (const std::string& key : stale_keys)
-      redis_.queue({"UNLINK", key});
-    redis_.queue({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});
+      redis_.queue_command({"UNLINK", key});
+    redis_.queue_command({"PEXPIRE", keys_.sync_lock_key(), kLockTtlMs});
     return commit();
   }
 
@@ -144,18 +144,18 @@ class FullSync {
 
 }  // namespace
 
-Result<EdgeCopyPosition> full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected,
-                           std::uint64_t term, const Clock& clock, const std::stop_token& stop) {
+Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected_position,
+                           std::uint64_t raft_term, const Clock& clock, const std::stop_token& stop) {
   const auto started_at = clock.now();
-  FullSync sync(redis, keys, term);
-  TRYV(sync.acquire_lock(expected));
+  FullSync sync(redis, keys, raft_term);
+  TRYV(sync.acquire_lock(expected_position));
   const Deadline deadline(clock, started_at + kFullSyncTimeout, stop);
   Revision latest = 0;
   const auto on_release = [&](const state::FeedRelease& entry) {
     latest = std::max(latest, entry.release->revision);
     return sync.add(*entry.release);
   };
-  TRY(const auto filled_to, feed.for_each_published(on_release, deadline));
+  TRY(const auto filled_to, feed.for_each_published_config(on_release, deadline));
   TRYV(sync.flush());
   TRY(const std::size_t removed, sync.sweep());
   TRY(EdgeCopyPosition position, read_release_position(feed, filled_to.release_id, deadline));

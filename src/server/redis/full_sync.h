@@ -16,9 +16,9 @@
 
 namespace cc::redis {
 
-// `expected`: the last known position, which must not have changed. Returns the new position. `conflict` if another node
+// `expected_position`: the last known position, which must not have changed. Returns the new position. `conflict` if another node
 // writes to the copy: then check the position again. The state is read in batches, never as a whole.
-Result<EdgeCopyPosition> full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected,
-                           std::uint64_t term, const Clock& clock, const std::stop_token& stop);
+Result<EdgeCopyPosition> run_full_sync(Connection& redis, const KeyBuilder& keys, const state::ChangeFeed& feed, const OptionalPosition& expected_position,
+                           std::uint64_t raft_term, const Clock& clock, const std::stop_token& stop);
 
 }  // namespace cc::redis

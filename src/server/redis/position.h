@@ -34,7 +34,7 @@ Result<OptionalPosition> read_position(Connection& redis, const KeyBuilder& keys
 void queue_write_position(Connection& redis, const KeyBuilder& keys, const EdgeCopyPosition& position);
 
 // The position of the state: its newest release and its revision.
-Result<EdgeCopyPosition> read_state_position(const state::ChangeFeed& feed, const Deadline& deadline);
+Result<EdgeCopyPosition> read_local_position(const state::ChangeFeed& feed, const Deadline& deadline);
 // The position of a release that the state had. Without `revision`; without `release_revision` if the release was
 // deleted.
 Result<EdgeCopyPosition> read_release_position(const state::ChangeFeed& feed, std::uint64_t release_id, const Deadline& deadline);

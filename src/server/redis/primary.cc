@@ -16,41 +16,41 @@ namespace {
 // Parses the reply to `ROLE` of a primary: "master", an offset, [[host, port, offset], …].
 Result<std::vector<std::string>> query_replicas(Connection& redis) {
   TRY(const Reply role, redis.execute({"ROLE"}));
-  const std::string role_name = role.items.empty() ? "unknown" : role.items.front().text;
+  const std::string role_name = role.elements.empty() ? "unknown" : role.elements.front().text;
   if (role_name != "master") {
     return fail(errors::RedisNotPrimary{.server = to_string(redis.address()), .role = escape_unprintable(role_name, 50)});
   }
   std::vector<std::string> replicas;
-  if (role.items.size() < 3) return replicas;
-  for (const Reply& replica : role.items[2].items) {
-    if (replica.items.size() >= 2)
-      replicas.push_back(fmt::format("{}:{}", escape_unprintable(replica.items[0].text), escape_unprintable(replica.items[1].text)));
+  if (role.elements.size() < 3) return replicas;
+  for (const Reply& replica : role.elements[2].elements) {
+    if (replica.elements.size() >= 2)
+      replicas.push_back(fmt::format("{}:{}", escape_unprintable(replica.elements[0].text), escape_unprintable(replica.elements[1].text)));
   }
   return replicas;
 }
 
 Result<PrimaryConnection> connect_to(const HostAndPort& address, const ConnectOptions& options,
-                                     const RequestTimeout& timeout) {
+                                     const CancellableTimeout& timeout) {
   TRY(Connection redis, Connection::connect(address, options.password, timeout, options.tls, options.username));
   TRY(auto replicas, query_replicas(redis));
-  return PrimaryConnection{.redis = std::move(redis), .replicas = std::move(replicas)};
+  return PrimaryConnection{.connection = std::move(redis), .replica_endpoints = std::move(replicas)};
 }
 
-Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOptions& options, const RequestTimeout& timeout) {
+Result<HostAndPort> query_sentinel(const HostAndPort& sentinel, const ConnectOptions& options, const CancellableTimeout& timeout) {
   TRY(Connection redis, Connection::connect(sentinel, options.sentinel_password, timeout, options.tls));
-  TRY(const Reply reply, redis.execute({"SENTINEL", "get-master-addr-by-name", options.sentinel_primary}));
-  if (reply.items.size() == 2) {
-    const auto port = parse_uint(reply.items[1].text, "the port");
+  TRY(const Reply reply, redis.execute({"SENTINEL", "get-master-addr-by-name", options.sentinel_primary_name}));
+  if (reply.elements.size() == 2) {
+    const auto port = parse_uint(reply.elements[1].text, "the port");
     if (port && *port <= 65535)
-      return HostAndPort{.host = reply.items[0].text, .port = static_cast<std::uint16_t>(*port)};
+      return HostAndPort{.host = reply.elements[0].text, .port = static_cast<std::uint16_t>(*port)};
   }
   return fail(
-      errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel), .name = escape_unprintable(options.sentinel_primary)});
+      errors::SentinelKnowsNoPrimary{.sentinel = to_string(sentinel), .name = escape_unprintable(options.sentinel_primary_name)});
 }
 
 // Asks the Sentinels one after the other, until more than half of all have named the same server.
-Result<HostAndPort> query_sentinels(const ConnectOptions& options, const RequestTimeout& timeout) {
-  RequestTimeout sentinel_timeout = timeout;
+Result<HostAndPort> query_sentinels(const ConnectOptions& options, const CancellableTimeout& timeout) {
+  CancellableTimeout sentinel_timeout = timeout;
   sentinel_timeout.duration /= 3;  // leaves time for the next Sentinel
   std::optional<Error> failure;
   std::map<std::string, std::pair<std::size_t, HostAndPort>> votes;
@@ -71,13 +71,13 @@ Result<HostAndPort> query_sentinels(const ConnectOptions& options, const Request
 
 }  // namespace
 
-Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const RequestTimeout& timeout) {
+Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const CancellableTimeout& timeout) {
   if (options.sentinels.empty()) return connect_to(options.address, options, timeout);
   TRY(const HostAndPort address, query_sentinels(options, timeout));
   return connect_to(address, options, timeout);
 }
 
-Result<> verify_primary(Connection& redis, const ConnectOptions& options, const RequestTimeout& timeout) {
+Result<> verify_primary(Connection& redis, const ConnectOptions& options, const CancellableTimeout& timeout) {
   TRYV(query_replicas(redis));
   if (options.sentinels.empty()) return {};
   const auto address = query_sentinels(options, timeout);

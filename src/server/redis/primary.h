@@ -15,21 +15,21 @@ namespace cc::redis {
 struct ConnectOptions {
   HostAndPort address;  // used without Sentinels
   std::vector<HostAndPort> sentinels;
-  std::string sentinel_primary;  // its name in the Sentinels
+  std::string sentinel_primary_name;  // its name in the Sentinels
   std::string password, sentinel_password;
   TlsOptions tls = {};               // for all connections
   std::string username = {};  // for Redis, not for the Sentinels; empty: the default user
 };
 
 struct PrimaryConnection {
-  Connection redis;
-  std::vector<std::string> replicas;  // host:port, as reported by the primary
+  Connection connection;
+  std::vector<std::string> replica_endpoints;  // host:port, as reported by the primary
 };
 
 // unavailable, with the errors of all servers that were tried.
-Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const RequestTimeout& timeout);
+Result<PrimaryConnection> connect_to_primary(const ConnectOptions& options, const CancellableTimeout& timeout);
 
 // Whether `redis` is still the primary; the error describes the change. Unreachable Sentinels are not an error.
-Result<> verify_primary(Connection& redis, const ConnectOptions& options, const RequestTimeout& timeout);
+Result<> verify_primary(Connection& redis, const ConnectOptions& options, const CancellableTimeout& timeout);
 
 }  // namespace cc::redis

@@ -53,27 +53,27 @@ class TestRedisServer {
     for (std::string& arg : args)
       arguments.push_back(arg.data());
     arguments.push_back(nullptr);
-    process_ = ::fork();
-    if (process_ == 0) {
+    pid_ = ::fork();
+    if (pid_ == 0) {
       ::prctl(PR_SET_PDEATHSIG, SIGKILL);
       ::execvp(arguments.front(), arguments.data());
       ::_exit(127);
     }
     while (!connect()) {
-      ASSERT_EQ(::waitpid(process_, nullptr, WNOHANG), 0) << "redis-server has ended; is it installed?";
+      ASSERT_EQ(::waitpid(pid_, nullptr, WNOHANG), 0) << "redis-server has ended; is it installed?";
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
     }
   }
   void kill() {
-    if (process_ <= 0) return;
-    ::kill(process_, SIGKILL);
-    ::waitpid(process_, nullptr, 0);
-    process_ = 0;
+    if (pid_ <= 0) return;
+    ::kill(pid_, SIGKILL);
+    ::waitpid(pid_, nullptr, 0);
+    pid_ = 0;
   }
-  void signal(int number) const { ::kill(process_, number); }
+  void send_signal(int signal_number) const { ::kill(pid_, signal_number); }
 
   HostAndPort address() const { return {.host = "127.0.0.1", .port = port_}; }
-  Result<Connection> connect(RequestTimeout timeout) const {
+  Result<Connection> connect(CancellableTimeout timeout) const {
     return Connection::connect(address(), "", std::move(timeout), tls_);
   }
   Result<Connection> connect() const { return connect({.clock = clock_}); }
@@ -84,7 +84,7 @@ class TestRedisServer {
   std::uint16_t port_;
   std::vector<std::string> extra_args_;
   TlsOptions tls_;
-  pid_t process_ = 0;
+  pid_t pid_ = 0;
 };
 
 }  // namespace cc::redis

@@ -81,7 +81,7 @@ Result<ClientContext> current_or_last_context(const TlsOptions& tls) {
 }
 
 Result<RedisSocket::IoResult> from_syscall_result(ssize_t count, short poll_events) {
-  if (count > 0) return RedisSocket::IoResult{.bytes = static_cast<std::size_t>(count)};
+  if (count > 0) return RedisSocket::IoResult{.bytes_transferred = static_cast<std::size_t>(count)};
   if (count < 0 && (errno == EAGAIN || errno == EINTR)) return RedisSocket::IoResult{.poll_events = poll_events};
   if (count == 0) return fail(errors::RedisConnectionClosed{});
   return fail(Code::unavailable, std::strerror(errno));
@@ -97,7 +97,7 @@ Result<> RedisSocket::start_tls(const TlsOptions& tls, const std::string& host) 
   TRY(const ClientContext context, current_or_last_context(tls));
   session_.reset(SSL_new(context.get()));
   if (!session_) return fail(last_openssl_error());
-  SSL_set_fd(session_.get(), socket_);
+  SSL_set_fd(session_.get(), socket_fd_);
   std::array<unsigned char, sizeof(in6_addr)> address{};
   const bool is_address = ::inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
                           ::inet_pton(AF_INET6, host.c_str(), address.data()) == 1;
@@ -112,7 +112,7 @@ Result<> RedisSocket::start_tls(const TlsOptions& tls, const std::string& host) 
 }
 
 Result<RedisSocket::IoResult> RedisSocket::from_ssl_result(int result, std::size_t bytes) const {
-  if (result == 1) return IoResult{.bytes = bytes};
+  if (result == 1) return IoResult{.bytes_transferred = bytes};
   switch (SSL_get_error(session_.get(), result)) {
     case SSL_ERROR_WANT_READ:
       return IoResult{.poll_events = POLLIN};
@@ -136,7 +136,7 @@ Result<RedisSocket::IoResult> RedisSocket::handshake() {
 
 Result<RedisSocket::IoResult> RedisSocket::send(std::string_view bytes) {
   if (!session_)
-    return from_syscall_result(::send(socket_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL), POLLOUT);
+    return from_syscall_result(::send(socket_fd_, bytes.data(), bytes.size(), MSG_DONTWAIT | MSG_NOSIGNAL), POLLOUT);
   ERR_clear_error();
   std::size_t written = 0;
   const int result = SSL_write_ex(session_.get(), bytes.data(), bytes.size(), &written);
@@ -144,7 +144,7 @@ Result<RedisSocket::IoResult> RedisSocket::send(std::string_view bytes) {
 }
 
 Result<RedisSocket::IoResult> RedisSocket::receive(char* buffer, std::size_t size) {
-  if (!session_) return from_syscall_result(::recv(socket_, buffer, size, MSG_DONTWAIT), POLLIN);
+  if (!session_) return from_syscall_result(::recv(socket_fd_, buffer, size, MSG_DONTWAIT), POLLIN);
   ERR_clear_error();
   std::size_t received = 0;
   const int result = SSL_read_ex(session_.get(), buffer, size, &received);

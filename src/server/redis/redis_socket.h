@@ -24,11 +24,11 @@ class RedisSocket {
  public:
   // The number of transferred bytes, and what to wait for before the next call (poll's POLLIN or POLLOUT; 0: nothing).
   struct IoResult {
-    std::size_t bytes = 0;
+    std::size_t bytes_transferred = 0;
     short poll_events = 0;
   };
 
-  explicit RedisSocket(int socket) : socket_(socket) {}
+  explicit RedisSocket(int socket_fd) : socket_fd_(socket_fd) {}
   // Uses TLS from now on. The server's certificate must be valid for `host`.
   Result<> start_tls(const TlsOptions& tls, const std::string& host);
   // Call this until there is nothing to wait for. The error describes the problem with the server's certificate.
@@ -43,7 +43,7 @@ class RedisSocket {
   };
   Result<IoResult> from_ssl_result(int result, std::size_t bytes) const;
 
-  int socket_;
+  int socket_fd_;
   std::unique_ptr<ssl_st, SessionDeleter> session_;
 };
 

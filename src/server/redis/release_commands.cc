@@ -10,24 +10,24 @@ namespace cc::redis {
 namespace {
 
 void queue_change_message(Connection& redis, const KeyBuilder& keys, const boost::json::object& message) {
-  redis.queue({"PUBLISH", keys.changes_channel(), boost::json::serialize(message)});
+  redis.queue_command({"PUBLISH", keys.changes_channel(), boost::json::serialize(message)});
 }
 
 }  // namespace
 
 void queue_release_write(Connection& redis, const KeyBuilder& keys, const Release& release) {
   const std::string content = keys.content_key(release.address_text), meta = keys.meta_key(release.address_text);
-  redis.queue({"DEL", content, meta});  // including changes by other clients
+  redis.queue_command({"DEL", content, meta});  // including changes by other clients
   if (release.deleted) return;
-  redis.queue({"HSET", meta, "version", std::to_string(release.number), "revision", std::to_string(release.revision),
-             "format", to_string(release.format), "time", format_time(release.time), "author", release.author,
+  redis.queue_command({"HSET", meta, "version", std::to_string(release.number), "revision", std::to_string(release.revision),
+             "format", to_string(release.format), "time", format_timestamp(release.published_at), "author", release.author,
              "comment", release.comment});
   if (release.secret) {
-    redis.queue({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
+    redis.queue_command({"HSET", meta, "secret", "true"});  // no checksums: they help to guess short secrets
     return;
   }
-  redis.queue({"SET", content, release.content.unchecked_bytes()});
-  redis.queue(
+  redis.queue_command({"SET", content, release.content.unchecked_bytes()});
+  redis.queue_command(
       {"HSET", meta, "md5", release.md5, "sha256", release.sha256, "size", std::to_string(release.content.size())});
 }
 

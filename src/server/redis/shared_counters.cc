@@ -37,12 +37,12 @@ void pause(const std::stop_token& stop) {
 
 }  // namespace
 
-SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeList> lists, Listener listener,
+SharedCounters::SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists, Callbacks callbacks,
                                const Clock& clock)
     : options_(std::move(options)),
       keys_(std::move(keys)),
-      lists_(std::move(lists)),
-      listener_(std::move(listener)),
+      notice_lists_(std::move(notice_lists)),
+      callbacks_(std::move(callbacks)),
       clock_(clock),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
@@ -69,7 +69,7 @@ void SharedCounters::run(const std::stop_token& stop) {
   ::pthread_setname_np(::pthread_self(), "cc-edge-count");
   Backoff backoff;
   for (; !stop.stop_requested(); pause(stop)) {
-    if (listener_.before_sync) listener_.before_sync();
+    if (callbacks_.on_before_sync) callbacks_.on_before_sync();
     const auto synced = sync(stop);
     if (stop.stop_requested()) return;
     const std::string error = synced ? "" : synced.error().message;
@@ -96,14 +96,14 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   }
   if (!redis_) {
     TRY(PrimaryConnection found, connect_to_primary(options_, {.clock = clock_, .stop = stop, .duration = kCounterSyncTimeout}));
-    redis_ = std::move(found.redis);
+    redis_ = std::move(found.connection);
   }
   for (const CounterUpdate& update : updates)
     queue_commands(*redis_, update);
   for (const Notice& notice : notices)
     queue_commands(*redis_, notice);
-  for (const NoticeList& list : lists_)
-    redis_->queue({"ZRANGEBYSCORE", keys_.notices_key(list.name), cursors_[list.name].min_score, "+inf", "WITHSCORES"});
+  for (const NoticeListOptions& list : notice_lists_)
+    redis_->queue_command({"ZRANGEBYSCORE", keys_.notices_key(list.name), cursors_by_list_[list.name].min_score, "+inf", "WITHSCORES"});
   TRY(const auto replies, redis_->execute_pipeline());
   for (const Reply& reply : replies) {
     if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
@@ -114,10 +114,10 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   }
   for (std::size_t i = 0; i < updates.size(); ++i) {
     if (updates[i].on_total)
-      updates[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].number, 0)));
+      updates[i].on_total(static_cast<std::uint64_t>(std::max<std::int64_t>(replies[2 * i].integer, 0)));
   }
-  for (std::size_t i = 0; i < lists_.size(); ++i)
-    dispatch_notices(lists_[i], replies[replies.size() - lists_.size() + i]);
+  for (std::size_t i = 0; i < notice_lists_.size(); ++i)
+    dispatch_notices(notice_lists_[i], replies[replies.size() - notice_lists_.size() + i]);
   return {};
 }
 
@@ -125,48 +125,48 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
 void SharedCounters::queue_commands(Connection& redis, const CounterUpdate& update) const {
   const std::string key = keys_.counter_key(update.name);
   if (update.amount == 0) {
-    redis.queue({"DEL", key});
-    redis.queue({"PING"});
+    redis.queue_command({"DEL", key});
+    redis.queue_command({"PING"});
     return;
   }
-  redis.queue({"INCRBY", key, std::to_string(update.amount)});
+  redis.queue_command({"INCRBY", key, std::to_string(update.amount)});
   const std::string ttl = std::to_string(update.ttl.count());
   if (update.fixed_window) {
-    redis.queue({"PEXPIRE", key, ttl, "NX"});
+    redis.queue_command({"PEXPIRE", key, ttl, "NX"});
   } else {
-    redis.queue({"PEXPIRE", key, ttl});
+    redis.queue_command({"PEXPIRE", key, ttl});
   }
 }
 
 // Also removes expired entries of the list.
 void SharedCounters::queue_commands(Connection& redis, const Notice& notice) const {
-  const auto list = std::ranges::find(lists_, notice.list, &NoticeList::name);
-  if (list == lists_.end()) return;
-  const std::string key = keys_.notices_key(notice.list);
+  const auto list = std::ranges::find(notice_lists_, notice.list_name, &NoticeListOptions::name);
+  if (list == notice_lists_.end()) return;
+  const std::string key = keys_.notices_key(notice.list_name);
   const std::int64_t now = to_epoch_ms(clock_.wall_time());
-  redis.queue({"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.subject, to_epoch_ms(notice.expires_at))});
-  redis.queue({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->ttl.count() - kOverlapMs)});
-  redis.queue({"PEXPIRE", key, std::to_string(list->ttl.count() + kOverlapMs)});
+  redis.queue_command({"ZADD", key, "NX", std::to_string(now), fmt::format("{} {}", notice.subject, to_epoch_ms(notice.expires_at))});
+  redis.queue_command({"ZREMRANGEBYSCORE", key, "-inf", fmt::format("({}", now - list->max_ttl.count() - kOverlapMs)});
+  redis.queue_command({"PEXPIRE", key, std::to_string(list->max_ttl.count() + kOverlapMs)});
 }
 
 // `members`: pairs of "<about> <until>" and the time of the announcement; the newest is the last.
-void SharedCounters::dispatch_notices(const NoticeList& list, const Reply& members) {
-  ListCursor& cursor = cursors_[list.name];
+void SharedCounters::dispatch_notices(const NoticeListOptions& list, const Reply& members) {
+  ListCursor& cursor = cursors_by_list_[list.name];
   std::set<std::string> now;
-  for (std::size_t i = 0; i + 1 < members.items.size(); i += 2) {
-    const std::string& member = members.items[i].text;
+  for (std::size_t i = 0; i + 1 < members.elements.size(); i += 2) {
+    const std::string& member = members.elements[i].text;
     now.insert(member);
     if (cursor.members.contains(member)) continue;
     const std::size_t space = member.rfind(' ');
     const auto expires_at = parse_uint(std::string_view(member).substr(space + 1), "until");
     if (space == std::string::npos || !expires_at) continue;
-    listener_.on_notice({.list = list.name,
+    callbacks_.on_notice({.list_name = list.name,
                      .subject = member.substr(0, space),
                      .expires_at = Timestamp(milliseconds(static_cast<std::int64_t>(*expires_at)))});
   }
   cursor.members = std::move(now);
-  if (members.items.empty()) return;
-  const auto latest = parse_uint(members.items.back().text, "when");
+  if (members.elements.empty()) return;
+  const auto latest = parse_uint(members.elements.back().text, "when");
   if (latest) cursor.min_score = std::to_string(static_cast<std::int64_t>(*latest) - kOverlapMs);
 }
 

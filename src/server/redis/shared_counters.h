@@ -23,24 +23,24 @@ namespace cc::redis {
 
 // An entry of a list of notices, valid until `expires_at`.
 struct Notice {
-  std::string list, subject;
+  std::string list_name, subject;
   Timestamp expires_at;
 };
 
 class SharedCounters {
  public:
-  // `ttl`: the longest time for which a notice of the list can be valid.
-  struct NoticeList {
+  // `max_ttl`: the longest time for which a notice of the list can be valid.
+  struct NoticeListOptions {
     std::string name;
-    std::chrono::milliseconds ttl;
+    std::chrono::milliseconds max_ttl;
   };
   // All functions are called on the thread of the exchange.
-  struct Listener {
-    std::function<void()> before_sync;              // each exchange: for callers that collect counts elsewhere
+  struct Callbacks {
+    std::function<void()> on_before_sync;              // each exchange: for callers that collect counts elsewhere
     std::function<void(const Notice&)> on_notice;  // from any node, including this one; usually once
   };
 
-  SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeList> lists, Listener listener, const Clock& clock);
+  SharedCounters(ConnectOptions options, KeyBuilder keys, std::vector<NoticeListOptions> notice_lists, Callbacks callbacks, const Clock& clock);
   ~SharedCounters();  // stops soon, and joins the thread
 
   // Adds `amount` to a counter. The counter restarts if nothing was added for `ttl`, or, with `fixed_window`, when it
@@ -64,12 +64,12 @@ class SharedCounters {
   Result<> sync(const std::stop_token& stop);
   void queue_commands(Connection& redis, const CounterUpdate& update) const;
   void queue_commands(Connection& redis, const Notice& notice) const;
-  void dispatch_notices(const NoticeList& list, const Reply& members);
+  void dispatch_notices(const NoticeListOptions& list, const Reply& members);
 
   ConnectOptions options_;
   KeyBuilder keys_;
-  std::vector<NoticeList> lists_;
-  Listener listener_;
+  std::vector<NoticeListOptions> notice_lists_;
+  Callbacks callbacks_;
   const Clock& clock_;
 
   std::mutex mutex_;
@@ -83,7 +83,7 @@ class SharedCounters {
     std::string min_score = "-inf";      // the time of the first announcement to read
     std::set<std::string> members;  // members at the last exchange
   };
-  std::map<std::string, ListCursor> cursors_;
+  std::map<std::string, ListCursor> cursors_by_list_;
   std::jthread thread_;
 };
 

@@ -16,8 +16,8 @@ class SharedCountersTest : public testing::Test {
  protected:
   struct Node {
     explicit Node(SharedCountersTest& test)
-        : counters({.address = test.server.address()}, {"test:"}, {{.name = "revoked", .ttl = 1h}},
-                   {.before_sync = {},
+        : counters({.address = test.server.address()}, {"test:"}, {{.name = "revoked", .max_ttl = 1h}},
+                   {.on_before_sync = {},
                     .on_notice =
                         [this, &test](const Notice& notice) {
                           const std::lock_guard lock(test.mutex);
@@ -37,7 +37,7 @@ class SharedCountersTest : public testing::Test {
     });
   }
   void announce(Node& node, const std::string& token) {
-    node.counters.broadcast({.list = "revoked", .subject = token, .expires_at = deadline});
+    node.counters.broadcast({.list_name = "revoked", .subject = token, .expires_at = deadline});
   }
   template <class True>
   void wait_until(True true_now) {

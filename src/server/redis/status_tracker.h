@@ -12,7 +12,7 @@ namespace cc::redis {
 
 class StatusTracker {
  public:
-  ProjectionStatus get() const {
+  ProjectionStatus snapshot() const {
     const std::lock_guard lock(mutex_);
     ProjectionStatus status = status_;
     status.error = !write_error_.empty() ? write_error_ : read_error_;
@@ -40,9 +40,9 @@ class StatusTracker {
     const std::lock_guard lock(mutex_);
     return write_count_;
   }
-  void record_poll(std::uint64_t writes_before, Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
+  void record_poll(std::uint64_t write_count_at_start, Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
     const std::lock_guard lock(mutex_);
-    if (write_count_ != writes_before) return;
+    if (write_count_ != write_count_at_start) return;
     status_.revision = revision;
     status_.lag_revisions = lag_revisions;
     status_.lag = lag;

@@ -16,7 +16,7 @@ identity::CallerPtr system_caller() {
 
 Task<Result<RequestContext>> make_system_context(ServiceContext& services) {
   RequestContext ctx{.caller = system_caller(), .request_id = random_id(), .deadline = services.clock.now() + services.request_timeout};
-  CO_TRY(const FreshnessProof proof, co_await confirm_freshness(services, ctx.deadline));
+  CO_TRY(const FreshnessProof proof, co_await confirm_freshness_with_leader(services, ctx.deadline));
   proof.attach_to(ctx);
   co_return ctx;
 }

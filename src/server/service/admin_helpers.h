@@ -14,7 +14,7 @@ namespace cc::service {
 
 // The node itself, which has all permissions.
 identity::CallerPtr system_caller();
-// A new call with all permissions, for what the leader does by itself. Errors: as confirm_freshness().
+// A new call with all permissions, for what the leader does by itself. Errors: as confirm_freshness_with_leader().
 Task<Result<RequestContext>> make_system_context(ServiceContext& services);
 // For the changes that the server makes during a request, such as storing the groups of a login. They do not have the
 // idempotency key of the request: by repeating that, a caller could suppress them.
@@ -32,7 +32,7 @@ Result<Page<T>> paginate_by_name(const Items& items, const PageRequest& request,
   auto it = after.empty() ? items.begin() : std::ranges::upper_bound(items, after, {}, get_name);
   Page<T> page;
   for (; it != items.end(); ++it) {
-    if (is_visible(*it) && !state::add_to_page(page, request.limit, kByName, *it, get_name)) break;
+    if (is_visible(*it) && !state::try_add_to_page(page, request.limit, kByName, *it, get_name)) break;
   }
   return page;
 }

@@ -22,10 +22,10 @@ std::vector<ErrorValue> list_team_admins(const Team& team) {
   constexpr std::size_t kMaxListedAdmins = 3;
   std::vector<ErrorValue> names;
   for (const TeamMember& user : team.members) {
-    if (user.admin && names.size() < kMaxListedAdmins) names.emplace_back(user.name);
+    if (user.is_admin && names.size() < kMaxListedAdmins) names.emplace_back(user.name);
   }
   for (const TeamMember& group : team.groups) {
-    if (group.admin && names.size() < kMaxListedAdmins) names.emplace_back(errors::GroupToAsk{.name = group.name});
+    if (group.is_admin && names.size() < kMaxListedAdmins) names.emplace_back(errors::GroupToAsk{.name = group.name});
   }
   return names;
 }
@@ -59,7 +59,7 @@ Error add_denial_advice(const ServiceContext& services, const identity::Caller& 
 
 // `address`: a config, or with empty parts a larger place.
 Result<> authorize_and_audit(ServiceContext& services, const RequestContext& ctx, Permission permission, AuditAction action,
-                             std::string_view target, const AddressParts& address) {
+                             std::string_view target, const ConfigAddressParts& address) {
   auto allowed = ctx.caller->require_permission(permission, address.environment, address.application);
   if (allowed) return allowed;
   record_audit(services, ctx, ctx.caller->name, action, target, &allowed.error());
@@ -89,7 +89,7 @@ Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx,
   return authorize(services, ctx, permission, action, environment, environment, application);
 }
 
-Result<> mask_denial(const Result<>& authorization, Error not_found_error) {
+Result<> mask_denial_as_not_found(const Result<>& authorization, Error not_found_error) {
   if (authorization) return {};
   return fail(std::move(not_found_error));
 }

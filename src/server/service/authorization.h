@@ -19,6 +19,6 @@ Result<> authorize_anywhere(ServiceContext& services, const RequestContext& ctx,
                              std::string_view environment = {}, std::string_view application = {});
 // For an object whose scope is known only after it was looked up: turns a refusal into the error for a missing object,
 // which has the message `not_found_error`. The refusal would show that the object exists, and name its application.
-Result<> mask_denial(const Result<>& authorization, Error not_found_error);
+Result<> mask_denial_as_not_found(const Result<>& authorization, Error not_found_error);
 
 }  // namespace cc::service

@@ -16,9 +16,9 @@ TEST(Authorize, AllowsPermittedRequestsAndRecordsRefusedOnes) {
   TestNode node;
   node.create_user("vera", {{.role = Role::viewer, .scope = {.environment = "dev"}}});
   const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
-  EXPECT_TRUE(authorize(node.context(), vera, Permission::read, AuditAction::config_read, "dev/a/b/c", "dev", "a"));
+  EXPECT_TRUE(authorize(node.services(), vera, Permission::read, AuditAction::config_read, "dev/a/b/c", "dev", "a"));
   const auto refused =
-      authorize(node.context(), vera, Permission::publish, AuditAction::config_publish, "dev/a/b/c", "dev", "a");
+      authorize(node.services(), vera, Permission::publish, AuditAction::config_publish, "dev/a/b/c", "dev", "a");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::permission_denied);
 
@@ -34,7 +34,7 @@ TEST(Authorize, AllowsPermittedRequestsAndRecordsRefusedOnes) {
 TEST(Authorize, AsksAnonymousCallersToLogIn) {
   TestNode node;
   const auto refused =
-      authorize(node.context(), node.anonymous_context(), Permission::read, AuditAction::config_read, "dev/a/b/c");
+      authorize(node.services(), node.anonymous_context(), Permission::read, AuditAction::config_read, "dev/a/b/c");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unauthenticated);
 }
@@ -42,21 +42,21 @@ TEST(Authorize, AsksAnonymousCallersToLogIn) {
 TEST(Authorize, RecordsInvalidTextSafely) {
   TestNode node;
   EXPECT_FALSE(
-      authorize(node.context(), node.anonymous_context(), Permission::read, AuditAction::config_read, "\xff", "\xff", "\xff"));
+      authorize(node.services(), node.anonymous_context(), Permission::read, AuditAction::config_read, "\xff", "\xff", "\xff"));
   ASSERT_EQ(node.audit_records({.action = "config.read"}).size(), 1u);
   log::Command command;
   command.mutable_put_environment()->set_name("test");
-  EXPECT_TRUE(node.run(propose(node.context(), node.admin_context(), std::move(command))));
+  EXPECT_TRUE(node.run(propose(node.services(), node.admin_context(), std::move(command))));
 }
 
 TEST(Authorize, RefusesAListOnlyIfTheCallerMaySeeNothing) {
   TestNode node;
   node.create_user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
   const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
-  EXPECT_TRUE(authorize_anywhere(node.context(), vera, Permission::read, AuditAction::config_list));
-  EXPECT_TRUE(authorize_anywhere(node.context(), vera, Permission::read, AuditAction::config_list, "dev"));
-  EXPECT_FALSE(authorize_anywhere(node.context(), vera, Permission::read, AuditAction::config_list, "prod"));
-  EXPECT_FALSE(authorize_anywhere(node.context(), vera, Permission::edit_draft, AuditAction::draft_list));
+  EXPECT_TRUE(authorize_anywhere(node.services(), vera, Permission::read, AuditAction::config_list));
+  EXPECT_TRUE(authorize_anywhere(node.services(), vera, Permission::read, AuditAction::config_list, "dev"));
+  EXPECT_FALSE(authorize_anywhere(node.services(), vera, Permission::read, AuditAction::config_list, "prod"));
+  EXPECT_FALSE(authorize_anywhere(node.services(), vera, Permission::edit_draft, AuditAction::draft_list));
 }
 
 }  // namespace

@@ -26,7 +26,7 @@ void deliver_log_response(LogResponse response) {
   response.request->timer.cancel();
 }
 
-Task<Result<std::string>> await_log(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy) {
+Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy) {
   const SteadyTime::duration timeout = std::max(deadline - services.clock.now(), SteadyTime::duration::zero());
   const SteadyTime hard_deadline = SteadyTime::clock::now() + timeout + kGracePeriod;
   const auto pending =

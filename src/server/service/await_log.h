@@ -42,6 +42,6 @@ enum class AbortPolicy : unsigned char {
 // a response in time: unavailable when there is no leader, otherwise timeout. It has its own timer, because a log
 // thread that hangs never responds.
 using LogOperation = std::move_only_function<void(consensus::Log::Timeout timeout, consensus::Log::ResponseCallback on_response)>;
-Task<Result<std::string>> await_log(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy = AbortPolicy::if_stalled);
+Task<Result<std::string>> await_log_response(ServiceContext& services, SteadyTime deadline, LogOperation operation, AbortPolicy abort_policy = AbortPolicy::if_stalled);
 
 }  // namespace cc::service

@@ -17,13 +17,13 @@ bool replace_mappings(ServiceContext& services, std::shared_ptr<const NameMappin
 }
 
 void revoke_tokens(ServiceContext& services, const identity::RevokedTokens& tokens) {
-  services.sessions.revoke(tokens, services.clock.wall_time());
+  services.sessions.revoke_tokens(tokens, services.clock.wall_time());
 }
 
 void cancel_all_waits(ServiceContext& services) {
   services.stopping = true;
   services.sessions.wake_all();
-  services.probes.wake_all();
+  services.recent_probes.wake_all();
 }
 
 }  // namespace cc::service

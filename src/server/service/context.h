@@ -61,7 +61,7 @@ class EdgeCopy;
 }  // namespace cc::redis
 namespace cc::notifications {
 struct Options;
-}  // namespace cc::notifications
+}  // namespace cc::notification_options
 
 namespace cc::service {
 
@@ -70,7 +70,7 @@ class BackupCatalog;
 class LoginQueue;
 class RecentMetrics;
 struct ApplicationConfigs;
-struct Listing;
+struct ConfigListing;
 struct SelectedSources;
 
 // One request: caller, address, id, deadline.
@@ -98,12 +98,12 @@ struct RequestContext {
 
 // The settings that services need. They do not change while the node runs.
 struct ServiceSettings {
-  Limits limits{};
+  SizeLimits limits{};
   std::string jwt_secret;                     // empty on a node that can only be an observer
   std::string previous_jwt_secret{};          // what it has signed is also accepted; empty: none
   std::string encryption_key{};               // the setting security.encryption_key, which decrypts the keyring
   std::chrono::milliseconds request_timeout{30'000};  // for one request, except long polls
-  std::chrono::milliseconds jwt_expiration{std::chrono::hours(24)};
+  std::chrono::milliseconds token_lifetime{std::chrono::hours(24)};
   std::string node_version{};
   std::vector<std::string> node_public_keys{};  // the public keys of raft.secret and of its previous value, for probes
   std::string sso_url{};                 // the setting sso.url
@@ -129,7 +129,7 @@ struct SharedDependencies {
   InstanceRegistry* instances = nullptr;                         // null: clients are not recorded
   const RecentMetrics* recent_metrics = nullptr;          // null: no metrics are kept
   BackupCatalog* backups = nullptr;                          // null: this node has no backups
-  const notifications::Options* notifications = nullptr;  // null: this node sends no notifications
+  const notifications::Options* notification_options = nullptr;  // null: this node sends no notifications
   // Whether the files of this node may still have keys that the keyring has retired. Not set: they have none.
   std::function<bool()> has_retired_keys{};
   ldap::Client* ldap = nullptr;       // null: this node asks no LDAP directory
@@ -141,7 +141,7 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   asio::io_context& io;
 
   // This thread's copy of the state. The pointers are replaced when the state changes.
-  view::View& view;
+  view::ConfigView& view;
   identity::UserDirectoryPtr user_directory;
   encryption::KeyringPtr keyring{};  // null: contents are not encrypted
   std::shared_ptr<const state::SchemaSet> schemas = std::make_shared<const state::SchemaSet>();
@@ -150,14 +150,14 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   std::string timeline{};        // state::Timeline::id
   Revision purged_revision = 0;  // the view may lack the tombstones up to this revision: store/state/purge_watermark.h
   std::uint32_t command_version = state::kLatestCommandVersion;  // of the commands that may be proposed
-  PropagationQueue propagation{};
+  PropagationQueue pending_propagations{};
 
   // Its requests.
   bool draining = false;  // the node will stop soon, but still serves requests: load balancers should use another node
   bool stopping = false;  // set by cancel_all_waits()
   SessionCache sessions{};
-  std::array<QueueUsage, kWorkKindCount> worker_queues{};  // tasks on the worker threads, by type
-  QueueUsage import_queue{};                            // imports that are unpacked but not committed
+  std::array<WorkerQueueUsage, kWorkKindCount> worker_queue_usage{};  // tasks on the worker threads, by type
+  WorkerQueueUsage import_queue_usage{};                            // imports that are unpacked but not committed
   std::unique_ptr<Inbox<LogResponse>> log_responses = std::make_unique<Inbox<LogResponse>>(io, deliver_log_response);
   std::shared_ptr<const void> barrier_refcount = std::make_shared<char>();  // each read barrier in the log holds a copy
   std::unique_ptr<RaftCluster> cluster = make_raft_cluster(log);
@@ -167,15 +167,15 @@ struct ServiceContext : ServiceSettings, SharedDependencies {
   WatchMemoryBudget watch_memory{};
 
   // Its caches and counters.
-  FlatConfigCache flat_cache{};
+  FlatConfigCache flat_config_cache{};
   ResponseCache::ThreadCache& thread_response_cache = response_cache.add_thread_cache();
-  SelectionCache<SelectedSources> selected_sources{};
-  SelectionCache<Listing> listings{};
-  SelectionCache<ApplicationConfigs> application_configs{};
+  SelectionCache<SelectedSources> sources_cache{};
+  SelectionCache<ConfigListing> listing_cache{};
+  SelectionCache<ApplicationConfigs> application_configs_cache{};
   // Reads of existing configs by environment; notifications of watchers are not counted.
   std::unique_ptr<CounterMap> read_counts = std::make_unique<CounterMap>();
-  ReadDeduplicator recent_reads{};
-  RecentProbes probes{};
+  ReadDeduplicator read_deduplicator{};
+  RecentProbes recent_probes{};
   RecentCommits recent_commits{};
 };
 

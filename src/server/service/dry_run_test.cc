@@ -24,7 +24,7 @@ class DryRun : public testing::Test {
 
   DryRun() {
     for (const char* content : {"a: 1\n", "a: 2\n"})
-      EXPECT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = kChecked, .content = content})));
+      EXPECT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = kChecked, .content = content})));
   }
   RequestContext dry(const std::string& emergency = "") {
     RequestContext ctx = node.admin_context();
@@ -33,27 +33,27 @@ class DryRun : public testing::Test {
     return ctx;
   }
   void require_approvals() {
-    ASSERT_TRUE(node.run(put_environment(node.context(), node.admin_context(), {.name = "prod", .approvals = 1})));
+    ASSERT_TRUE(node.run(put_environment(node.services(), node.admin_context(), {.name = "prod", .approvals = 1})));
   }
   // All operations that change a published config.
   std::vector<Attempt> attempts() {
     return {[this](const RequestContext& ctx) {
-              return node.run(publish(node.context(), ctx, {.address = kChecked, .content = "a: 3\n"}));
+              return node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 3\n"}));
             },
-            [this](const RequestContext& ctx) { return node.run(delete_config(node.context(), ctx, kChecked, "", {})); },
-            [this](const RequestContext& ctx) { return node.run(roll_back_config(node.context(), ctx, kChecked, 1, "", {})); },
+            [this](const RequestContext& ctx) { return node.run(delete_config(node.services(), ctx, kChecked, "", {})); },
+            [this](const RequestContext& ctx) { return node.run(roll_back_config(node.services(), ctx, kChecked, 1, "", {})); },
             [this](const RequestContext& ctx) {
-              return node.run(roll_back_revision(node.context(), ctx, {.revision = config_revision()}));
+              return node.run(roll_back_revision(node.services(), ctx, {.revision = config_revision()}));
             },
             [this](const RequestContext& ctx) {
               Transaction transaction;
               transaction.writes.push_back({.address = kChecked, .content = "a: 3\n"});
-              return node.run(commit_transaction(node.context(), ctx, std::move(transaction)));
+              return node.run(commit_transaction(node.services(), ctx, std::move(transaction)));
             }};
   }
   Revision config_revision() { return node.view().find(kChecked.to_string())->revision; }
   Result<GrayChangeResult> start_gray_release(const RequestContext& ctx, std::uint32_t share) {
-    return node.run(put_gray_release(node.context(), ctx,
+    return node.run(put_gray_release(node.services(), ctx,
                                      {.address = kChecked, .name = "canary", .content = "a: 3\n", .share = share}));
   }
 
@@ -87,11 +87,11 @@ TEST_F(DryRun, AppliesTheRulesOfTheEnvironment) {
 TEST_F(DryRun, ChecksTheRemainingInstancesOfAGrayRelease) {
   ASSERT_TRUE(start_gray_release(node.admin_context(), 6000));
   const auto second = node.run(
-      put_gray_release(node.context(), dry(), {.address = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
+      put_gray_release(node.services(), dry(), {.address = kChecked, .name = "second", .content = "a: 4\n", .share = 5000}));
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::conflict);
-  EXPECT_TRUE(node.run(promote_gray_release(node.context(), dry(), kChecked, "canary", "", {})));
-  EXPECT_FALSE(node.run(promote_gray_release(node.context(), dry(), kChecked, "second", "", {})));
+  EXPECT_TRUE(node.run(promote_gray_release(node.services(), dry(), kChecked, "canary", "", {})));
+  EXPECT_FALSE(node.run(promote_gray_release(node.services(), dry(), kChecked, "second", "", {})));
 }
 
 TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {
@@ -108,9 +108,9 @@ TEST_F(DryRun, IsRecordedWhenAPermissionIsMissing) {
 TEST_F(DryRun, RejectsTheIdempotencyKeyOfAnotherRequest) {
   RequestContext ctx = node.admin_context();
   ctx.fingerprint = 1;
-  ASSERT_TRUE(node.run(publish(node.context(), ctx, {.address = kChecked, .content = "a: 9\n"})));
+  ASSERT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"})));
   ctx.dry_run = true;
-  EXPECT_TRUE(node.run(publish(node.context(), ctx, {.address = kChecked, .content = "a: 9\n"}))) << "the same request";
+  EXPECT_TRUE(node.run(publish(node.services(), ctx, {.address = kChecked, .content = "a: 9\n"}))) << "the same request";
   ctx.fingerprint = 2;
   for (const Attempt& attempt : attempts()) {
     const auto checked = attempt(ctx);

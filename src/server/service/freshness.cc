@@ -20,18 +20,18 @@ bool is_known_fresh(const RaftCluster& cluster) {
   // An observer without a site is a site of its own.
   const auto is_in_first_site = [&](const consensus::Status::MemberStatus& server) {
     return server.site == status.members.front().site &&
-           (!server.site.empty() || server.membership != consensus::Membership::observer);
+           (!server.site.empty() || server.type != consensus::MemberType::observer);
   };
   return status.role == consensus::Role::leader || std::ranges::all_of(status.members, is_in_first_site);
 }
 
 bool has_valid_credentials(ServiceContext& services, const ClientCredentials& credentials) {
   return !credentials.authorization.empty() &&
-         services.sessions.open(services.user_directory, credentials.authorization, credentials.client_ip, services.clock.wall_time());
+         services.sessions.get_or_create(services.user_directory, credentials.authorization, credentials.client_ip, services.clock.wall_time());
 }
 
 Error mark_not_applied(Error error) {
-  error.details = consensus::kNotAppliedDetails;
+  error.details_json = consensus::kNotAppliedErrorDetails;
   return std::move(error).with_advice(errors::NothingWasChanged{});
 }
 
@@ -45,15 +45,15 @@ void FreshnessProof::attach_to(RequestContext& ctx) const {
   ctx.deadline = std::min(ctx.deadline, deadline_);
 }
 
-Task<Result<FreshnessProof>> ensure_fresh(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline) {
+Task<Result<FreshnessProof>> ensure_fresh_state(ServiceContext& services, ClientCredentials credentials, std::optional<SteadyTime> custom_deadline) {
   const SteadyTime deadline = custom_deadline.value_or(services.clock.now() + services.request_timeout);
   if (is_known_fresh(*services.cluster)) co_return FreshnessProof(services, deadline);
-  Result<FreshnessProof> proof = co_await confirm_freshness(services, deadline);
+  Result<FreshnessProof> proof = co_await confirm_freshness_with_leader(services, deadline);
   if (proof || has_valid_credentials(services, credentials)) co_return proof;
   co_return fail(mark_not_applied(errors::NodeMayBeBehind{}));
 }
 
-Task<Result<FreshnessProof>> confirm_freshness(ServiceContext& services, SteadyTime deadline) {
+Task<Result<FreshnessProof>> confirm_freshness_with_leader(ServiceContext& services, SteadyTime deadline) {
   Result<> barrier = co_await await_read_barrier(services, deadline, AbortPolicy::if_lagging);
   if (barrier) co_return FreshnessProof(services, deadline, true);
   // After `request_timeout` a client cannot know whether its change was made.

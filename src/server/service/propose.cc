@@ -38,7 +38,7 @@ Result<log::Outcome> parse_outcome(Result<std::string> response, std::string_vie
     Error error = std::move(response).error();
     // An observer forwards requests. So this node did not know yet that it is one, and the next attempt can succeed.
     if (error.is<errors::CommandNotFromObserver>())
-      error = fail(errors::NodeMayBeBehind{}, std::move(error.details)).error();
+      error = fail(errors::NodeMayBeBehind{}, std::move(error.details_json)).error();
     const bool rejected = error.code != Code::unavailable && error.code != Code::timeout;
     return fail(rejected ? std::move(error) : add_outcome_advice(std::move(error), idempotency_key));
   }
@@ -74,9 +74,9 @@ void record_gray_secret_access(const ServiceContext& services, const RequestCont
     const std::string config =
         fmt::format("{}/{}/{}/{}", key.environment(), key.application(), key.cluster(), key.name());
     const view::PackedRelease* const published = services.view.find_packed(config);
-    if (published == nullptr || published->gray() == nullptr) return;
+    if (published == nullptr || published->gray_releases() == nullptr) return;
     const auto is_hidden = [&](const ReleasePtr& gray) { return gray->secret && !ctx.caller->matches_actor(gray->author); };
-    if (std::ranges::any_of(published->gray()->contents(), is_hidden)) try_reveal(ctx, config, 0);
+    if (std::ranges::any_of(published->gray_releases()->contents(), is_hidden)) try_reveal_secret(ctx, config, 0);
   };
   for (const log::PublishConfigs* publish_command : {&command.publish_configs(), &command.publish_change_request().configs()}) {
     for (const log::PublishConfigs::Item& item : publish_command->configs()) {
@@ -111,7 +111,7 @@ log::Outcome make_dry_run_outcome(const ServiceContext& services, const log::Com
 
 // Refuses a command that some node could not apply yet. Each command that is new in this release has a gate here.
 Result<> check_command_version(const ServiceContext& services, const log::Command& command) {
-  if (state::max_supported_version() == state::kTestCommandVersion &&
+  if (state::max_supported_command_version() == state::kTestCommandVersion &&
       command.put_environment().name() == state::kTestVersionEnvironment)
     return require_command_version(services, state::kTestCommandVersion, state::kTestVersionEnvironment);
   return {};
@@ -135,7 +135,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     CO_TRYV(services.audit.check_budget(budget));
   if (ctx.pipeline || !ctx.caller->workload_source.empty()) command.set_source(get_release_source(ctx));
   if (needs_pipeline_check(services, ctx, command)) CO_TRYV(co_await check_pipeline_conflicts(services, ctx, command));
-  if (ctx.emergency_reason.empty() && !services.user_directory->content_rules().rollout_teams.empty())
+  if (ctx.emergency_reason.empty() && !services.user_directory->content_rules().rollout_teams_by_environment.empty())
     co_await add_rollout_hints(services, ctx, command);
   record_gray_secret_access(services, ctx, command);
   for (std::string& config : list_unpublished_reveals(ctx))
@@ -150,7 +150,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   command.set_fingerprint(ctx.fingerprint);
   command.set_previous_fingerprint(ctx.previous_fingerprint);
   command.set_actor(ctx.caller->name);
-  if (!ctx.caller->workload.empty()) command.set_workload(ctx.caller->workload);
+  if (!ctx.caller->workload_description.empty()) command.set_workload(ctx.caller->workload_description);
   if (owner != ctx.caller->name) command.set_quota_owner(owner);
   command.set_client_ip(ctx.client_ip);
   if (!ctx.forwarded_by.empty()) command.set_forwarded_by(ctx.forwarded_by);
@@ -165,7 +165,7 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
     co_return make_dry_run_outcome(services, command, partial);
   }
   command.Clear();
-  auto outcome = parse_outcome(co_await await_log(services, ctx.deadline,
+  auto outcome = parse_outcome(co_await await_log_response(services, ctx.deadline,
                                                [&](auto timeout, consensus::Log::ResponseCallback response) {
                                                  services.log.propose(std::move(bytes), timeout, std::move(response));
                                                }),
@@ -174,9 +174,9 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
   co_return outcome;
 }
 
-Task<bool> ProposalRetry::should_retry(ServiceContext& services, const RequestContext& ctx, const Result<log::Outcome>& outcome) {
+Task<bool> ProposalRetryPolicy::should_retry(ServiceContext& services, const RequestContext& ctx, const Result<log::Outcome>& outcome) {
   constexpr int kMaxAttempts = 5;
-  if (outcome || !outcome.error().is<errors::Outdated>() || ++attempts_ == kMaxAttempts) co_return false;
+  if (outcome || !outcome.error().is<errors::Outdated>() || ++attempt_count_ == kMaxAttempts) co_return false;
   co_return (co_await await_consistency(services, ctx.session, ctx.deadline, {.strong = true})).has_value();
 }
 

@@ -20,17 +20,17 @@ Task<Result<log::Outcome>> propose(ServiceContext& services, const RequestContex
 // then refuses the command with the detail "outdated", and it must be built again:
 //
 //   Result<log::Outcome> outcome;
-//   ProposalRetry retry;
+//   ProposalRetryPolicy retry;
 //   do {
 //     outcome = co_await propose(context, call, make_command());
 //   } while (co_await retry.should_retry(context, call, outcome));
-class ProposalRetry {
+class ProposalRetryPolicy {
  public:
   // Waits until this node has the state that the outcome refers to.
   Task<bool> should_retry(ServiceContext& services, const RequestContext& ctx, const Result<log::Outcome>& outcome);
 
  private:
-  int attempts_ = 0;
+  int attempt_count_ = 0;
 };
 
 // unavailable while some nodes of the cluster do not support this version of the commands. `feature` names the feature in

@@ -20,7 +20,7 @@ log::Command put_environment(const std::string& name) {
 
 TEST(Propose, ReturnsWhenTheIoThreadServesTheResult) {
   TestNode node;
-  const auto outcome = node.run(propose(node.context(), node.admin_context(), put_environment("test")));
+  const auto outcome = node.run(propose(node.services(), node.admin_context(), put_environment("test")));
   ASSERT_TRUE(outcome);
   EXPECT_TRUE(outcome->created());
   EXPECT_EQ(node.view().revision(), outcome->revision());
@@ -32,7 +32,7 @@ TEST(Propose, RecordsUserAddressTimeAndRequestId) {
   ctx.request_id = "my-id";
   node.clock().advance(std::chrono::hours(1));
   ctx.deadline = node.clock().now() + std::chrono::seconds(1);
-  ASSERT_TRUE(node.run(propose(node.context(), ctx, put_environment("test"))));
+  ASSERT_TRUE(node.run(propose(node.services(), ctx, put_environment("test"))));
   const auto records = node.audit_records({.action = "environment.create"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records[0].actor, "admin");
@@ -43,7 +43,7 @@ TEST(Propose, RecordsUserAddressTimeAndRequestId) {
 
 TEST(Propose, ReturnsARejectionAsAnError) {
   TestNode node;
-  const auto outcome = node.run(propose(node.context(), node.admin_context(), put_environment("dev")));
+  const auto outcome = node.run(propose(node.services(), node.admin_context(), put_environment("dev")));
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, Code::already_exists);
   EXPECT_THAT(outcome.error().message, HasSubstr("dev"));
@@ -51,24 +51,24 @@ TEST(Propose, ReturnsARejectionAsAnError) {
 
 TEST(NeedsVersion, RefusesAFeatureOfTheNextReleaseUntilTheGroupHasRaisedItsVersion) {
   TestNode node;
-  EXPECT_TRUE(require_command_version(node.context(), state::kLatestCommandVersion, "drafts"));
-  const auto refused = require_command_version(node.context(), state::kTestCommandVersion, "time travel");
+  EXPECT_TRUE(require_command_version(node.services(), state::kLatestCommandVersion, "drafts"));
+  const auto refused = require_command_version(node.services(), state::kTestCommandVersion, "time travel");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error(), HasReason("feature_needs_upgrade", {{"what", "time travel"}}));
 
   log::Command raise;
   raise.mutable_raise_version()->set_version(state::kTestCommandVersion);
-  ASSERT_TRUE(node.run(propose(node.context(), node.admin_context(), raise)));
-  EXPECT_TRUE(require_command_version(node.context(), state::kTestCommandVersion, "time travel"));
+  ASSERT_TRUE(node.run(propose(node.services(), node.admin_context(), raise)));
+  EXPECT_TRUE(require_command_version(node.services(), state::kTestCommandVersion, "time travel"));
 }
 
 TEST(Propose, TreatsARequestIdNotAsAnIdempotencyKey) {
   TestNode node;
   RequestContext first = node.admin_context(), second = node.admin_context();
   second.request_id = first.request_id;
-  ASSERT_TRUE(node.run(propose(node.context(), first, put_environment("test"))));
-  const auto outcome = node.run(propose(node.context(), second, put_environment("other")));
+  ASSERT_TRUE(node.run(propose(node.services(), first, put_environment("test"))));
+  const auto outcome = node.run(propose(node.services(), second, put_environment("other")));
   ASSERT_TRUE(outcome);
   EXPECT_FALSE(outcome->is_duplicate());
   EXPECT_TRUE(outcome->created());
@@ -77,8 +77,8 @@ TEST(Propose, TreatsARequestIdNotAsAnIdempotencyKey) {
 TEST(Propose, ReturnsTheFirstResultForARepeatedRequest) {
   TestNode node;
   const RequestContext ctx = node.admin_context();
-  const auto first = node.run(propose(node.context(), ctx, put_environment("test")));
-  const auto again = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto first = node.run(propose(node.services(), ctx, put_environment("test")));
+  const auto again = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_TRUE(first && again);
   EXPECT_FALSE(first->is_duplicate());
   EXPECT_TRUE(again->is_duplicate());
@@ -91,7 +91,7 @@ TEST(Propose, DoesNothingAfterItsDeadline) {
   const RequestContext ctx = node.admin_context();
   node.clock().advance(std::chrono::minutes(1));
   const auto before = node.view().revision();
-  const auto outcome = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto outcome = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, Code::timeout);
   EXPECT_THAT(outcome.error(), HasReason("expired_before_proposal"));
@@ -103,15 +103,15 @@ TEST(Propose, ReturnsTheIdempotencyKeyForARetryAfterATimeout) {
   TestNode node;
   RequestContext ctx = node.admin_context();
   ctx.deadline = node.clock().now() + std::chrono::milliseconds(20);
-  node.machine().pause();
-  const auto late = node.run(propose(node.context(), ctx, put_environment("test")));
+  node.state_machine().pause();
+  const auto late = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::timeout);
   EXPECT_THAT(late.error(), HasReason("change_may_have_been_made", {{"key", ctx.idempotency_key}}));
 
-  node.machine().resume();
+  node.state_machine().resume();
   ctx.deadline = node.clock().now() + std::chrono::seconds(30);
-  const auto again = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto again = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_TRUE(again);
   EXPECT_TRUE(again->is_duplicate());
 }
@@ -120,9 +120,9 @@ TEST(Propose, ReportsUnavailableAfterATimeoutWithoutALeader) {
   TestNode node;
   RequestContext ctx = node.admin_context();
   ctx.deadline = node.clock().now() + std::chrono::milliseconds(20);
-  node.machine().pause();
+  node.state_machine().pause();
   node.cluster().leaderless = true;
-  const auto late = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto late = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::unavailable);
   EXPECT_THAT(late.error(), HasReason("change_may_have_been_made", {{"key", ctx.idempotency_key}}));
@@ -132,20 +132,20 @@ TEST(Propose, RefusesACallThatHasNotWaitedForCurrentData) {
   TestNode node;
   RequestContext ctx = node.admin_context();
   ctx.freshness.reset();
-  const auto refused = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto refused = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().reason, "node_may_be_behind");
   ctx.dry_run = true;
-  EXPECT_TRUE(node.run(propose(node.context(), ctx, put_environment("test")))) << "a read may contain a preview";
+  EXPECT_TRUE(node.run(propose(node.services(), ctx, put_environment("test")))) << "a read may contain a preview";
   EXPECT_EQ(node.queries().list_environments().value().size(), 2u);
 }
 
 TEST(Propose, DoesNotWaitForALogThatHangsWhileOtherNodesWork) {
   TestNode node;
   const RequestContext ctx = node.admin_context();
-  node.machine().pause();
+  node.state_machine().pause();
   node.cluster().status_hook = [](consensus::Status& status) { status.stalled = status.left_behind = true; };
-  const auto refused = node.run(propose(node.context(), ctx, put_environment("test")));
+  const auto refused = node.run(propose(node.services(), ctx, put_environment("test")));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().reason, "node_left_behind");
   EXPECT_THAT(refused.error(), HasReason("change_may_have_been_made", {{"key", ctx.idempotency_key}}))
@@ -154,16 +154,16 @@ TEST(Propose, DoesNotWaitForALogThatHangsWhileOtherNodesWork) {
 
 TEST(Propose, DropsTheResultForADisconnectedClient) {
   TestNode node;
-  node.machine().pause();
+  node.state_machine().pause();
   {
     auto ctx = std::make_unique<RequestContext>(node.admin_context());
-    auto leaving = node.start(propose(node.context(), *ctx, put_environment("test")));
+    auto leaving = node.start(propose(node.services(), *ctx, put_environment("test")));
     EXPECT_FALSE(leaving->done());
     leaving->cancel();
     node.run_until([&] { return leaving->done(); });
   }
-  node.machine().resume();
-  node.run_until([&] { return node.run(propose(node.context(), node.admin_context(), put_environment("more"))).has_value(); });
+  node.state_machine().resume();
+  node.run_until([&] { return node.run(propose(node.services(), node.admin_context(), put_environment("more"))).has_value(); });
   EXPECT_EQ(node.queries().list_environments().value().size(), 4u);
 }
 

@@ -5,13 +5,13 @@
 
 namespace cc::service {
 
-void RecentCommits::add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> touched) {
+void RecentCommits::add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> changed_resources) {
   constexpr std::size_t kMaxBatches = 64;
   latest_revision_ = to_revision;
-  if (!touched) return batches_.clear();
+  if (!changed_resources) return batches_.clear();
   if (to_revision <= from_revision) return;
   if (batches_.size() == kMaxBatches) batches_.pop_front();
-  batches_.push_back({.from_revision = from_revision, .to_revision = to_revision, .touched = std::move(touched)});
+  batches_.push_back({.from_revision = from_revision, .to_revision = to_revision, .changed_resources = std::move(changed_resources)});
 }
 
 std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revision revision, const identity::Caller& caller) const {
@@ -19,8 +19,8 @@ std::optional<std::vector<ChangedResource>> RecentCommits::changes_since(Revisio
   ChangedResourceSet visible;
   for (const Batch& batch : batches_ | std::views::reverse) {
     if (batch.to_revision <= revision) break;
-    if (batch.touched->is_all_changed()) return std::nullopt;
-    for (const ChangedResource& item : batch.touched->items()) {
+    if (batch.changed_resources->is_all_changed()) return std::nullopt;
+    for (const ChangedResource& item : batch.changed_resources->items()) {
       // Such a kind can be that of an object which the caller may not see.
       if (item.application.empty() && !caller.has_permission(Permission::read)) return std::nullopt;
       const Permission needed = item.kind == "draft" ? Permission::read_draft : Permission::read;

@@ -14,8 +14,8 @@ namespace cc::service {
 
 class RecentCommits {
  public:
-  // The commits after the revision `from_revision`, up to `to_revision`. `touched` is null if all data was replaced.
-  void add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> touched);
+  // The commits after the revision `from_revision`, up to `to_revision`. `changed_resources` is null if all data was replaced.
+  void add(Revision from_revision, Revision to_revision, std::shared_ptr<const ChangedResourceSet> changed_resources);
   // By the commits after this revision, and perhaps by some before; without the places that the caller may not read.
   // Nothing if that is not known.
   std::optional<std::vector<ChangedResource>> changes_since(Revision revision, const identity::Caller& caller) const;
@@ -23,7 +23,7 @@ class RecentCommits {
  private:
   struct Batch {
     Revision from_revision = 0, to_revision = 0;
-    std::shared_ptr<const ChangedResourceSet> touched;
+    std::shared_ptr<const ChangedResourceSet> changed_resources;
   };
   std::deque<Batch> batches_;  // oldest first, without gaps
   Revision latest_revision_ = 0;

@@ -25,7 +25,7 @@ struct ResponseCache::Entry {
   // This object, its places in the containers, and the texts of an error.
   static constexpr std::size_t kOverhead = 768;
 
-  Entry(ResponseKey entry_key, Result<CachedResponse> result, ByteCounter counter)
+  Entry(ResponseCacheKey entry_key, Result<CachedResponse> result, ByteCounter counter)
       : key(std::move(entry_key)),
         response(std::move(result)),
         bytes(kOverhead + key.size_bytes() + (response ? response->bytes.capacity() : 3 * response.error().message.size())),
@@ -38,7 +38,7 @@ struct ResponseCache::Entry {
     if (!used.load(std::memory_order_relaxed)) used.store(true, std::memory_order_relaxed);
   }
 
-  const ResponseKey key;
+  const ResponseCacheKey key;
   const Result<CachedResponse> response;
   const std::size_t bytes;
   const ByteCounter total;               // of all entries that exist, also outside of the cache
@@ -57,8 +57,8 @@ struct ResponseWaiters {
   ResponseEntryPtr result;       // null if it has failed
 };
 
-std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCache& thread_cache, const ResponseKey& key) {
-  return thread_cache.recent[std::hash<std::string>{}(key.name()) % thread_cache.recent.size()];
+std::weak_ptr<ResponseCache::Entry>& thread_cache_slot(ResponseCache::ThreadCache& thread_cache, const ResponseCacheKey& key) {
+  return thread_cache.recent_entries[std::hash<std::string>{}(key.name()) % thread_cache.recent_entries.size()];
 }
 
 void record_cache_hit(ResponseCache::ThreadCache& thread_cache, ResponseCache::Entry& entry) {
@@ -81,7 +81,7 @@ class ResponseCache::Impl {
   // The duty to make an answer. Its destructor wakes the requests that wait for it.
   class Claim {
    public:
-    Claim(Impl& cache, const ResponseKey& key, std::string_view owner) : cache_(cache), key_(key), owner_(owner) {}
+    Claim(Impl& cache, const ResponseCacheKey& key, std::string_view owner) : cache_(cache), key_(key), owner_(owner) {}
     Claim(const Claim&) = delete;
     Claim& operator=(const Claim&) = delete;
     ~Claim() { cache_.finish(key_, owner_, result_); }
@@ -95,7 +95,7 @@ class ResponseCache::Impl {
 
    private:
     Impl& cache_;
-    const ResponseKey& key_;
+    const ResponseCacheKey& key_;
     std::string_view owner_;
     ResponseEntryPtr result_;
   };
@@ -109,12 +109,12 @@ class ResponseCache::Impl {
 
   explicit Impl(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
-  ResponseEntryPtr find(const ResponseKey& key) const {
+  ResponseEntryPtr find(const ResponseCacheKey& key) const {
     const std::lock_guard lock(mutex_);
     return find_locked(key);
   }
 
-  LookupResult find_or_join(const ResponseKey& key, asio::io_context& io, bool can_claim) {
+  LookupResult find_or_join(const ResponseCacheKey& key, asio::io_context& io, bool can_claim) {
     const std::lock_guard lock(mutex_);
     if (ResponseEntryPtr entry = find_locked(key)) return {.entry = std::move(entry)};
     const auto pending = in_progress_.find(&key);
@@ -138,7 +138,7 @@ class ResponseCache::Impl {
 
   Stats stats() const {
     const std::lock_guard lock(mutex_);
-    Stats totals{.misses = misses_, .evictions = evictions_, .bytes = bytes_, .max_bytes = max_bytes_};
+    Stats totals{.misses = misses_, .evictions = evictions_, .used_bytes = bytes_, .max_bytes = max_bytes_};
     for (const ThreadCache& thread_cache : thread_caches_)
       totals.hits += thread_cache.hits.load(std::memory_order_relaxed);
     return totals;
@@ -156,18 +156,18 @@ class ResponseCache::Impl {
   };
   using Index = std::map<std::string_view, Position>;  // by name, which points into the entry
   struct KeyOrder {
-    bool operator()(const ResponseKey* a, const ResponseKey* b) const {
+    bool operator()(const ResponseCacheKey* a, const ResponseCacheKey* b) const {
       return std::tie(a->name(), a->version()) < std::tie(b->name(), b->version());
     }
   };
   using WaitingThreads = std::map<asio::io_context*, std::weak_ptr<ResponseWaiters>>;
 
-  ResponseEntryPtr find_locked(const ResponseKey& key) const {
+  ResponseEntryPtr find_locked(const ResponseCacheKey& key) const {
     const auto it = index_.find(key.name());
     return it != index_.end() && (*it->second.entry)->key == key ? *it->second.entry : nullptr;
   }
 
-  void finish(const ResponseKey& key, std::string_view owner, const ResponseEntryPtr& result) {
+  void finish(const ResponseCacheKey& key, std::string_view owner, const ResponseEntryPtr& result) {
     std::list<ResponseEntryPtr> removed;  // freed without the lock
     WaitingThreads threads;
     {
@@ -232,7 +232,7 @@ class ResponseCache::Impl {
   Shares shares_;
   std::set<std::pair<std::size_t, std::string_view>> by_size_;  // of shares_
   Index index_;
-  std::map<const ResponseKey*, WaitingThreads, KeyOrder> in_progress_;  // the keys are those of the claims
+  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_;  // the keys are those of the claims
   std::list<ThreadCache> thread_caches_;
   std::size_t bytes_ = 0;
   std::uint64_t misses_ = 0, evictions_ = 0;
@@ -258,7 +258,7 @@ ResponseCache::Stats ResponseCache::stats() const {
   return impl_->stats();
 }
 
-CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseKey& key) {
+CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseCacheKey& key) {
   std::weak_ptr<ResponseCache::Entry>& recent = thread_cache_slot(services.thread_response_cache, key);
   ResponseEntryPtr entry = recent.lock();
   if (!entry || entry->key != key) {
@@ -273,7 +273,7 @@ CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseK
 
 // A request claims a large answer only when it has its turn on the workers. Otherwise a caller with a long queue would
 // delay all others who need the same answer.
-Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseKey& key,
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseCacheKey& key,
                                       std::uint64_t estimated_bytes, const ResponseBuilder& builder) {
   ResponseCache::Impl& cache = *services.response_cache.impl_;
   const bool is_large = estimated_bytes >= kLargeResponseBytes;

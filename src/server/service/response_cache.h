@@ -1,7 +1,7 @@
 // Answers that are merged, encoded or compressed: each is made once, and shared by all clients and I/O threads.
 //
 //   CO_TRY(const ReleasePtr release, reveal(context, call, found));  // opens it: for each request
-//   ResponseKey key("my form");
+//   ResponseCacheKey key("my form");
 //   key.add(parameter).add_source(release.get());
 //   CO_TRY(const CachedResponsePtr answer, co_await get_or_build_response(context, call.owner(), key, release->content.size(),
 //                                                         [&]() -> Result<CachedResponse> { return
@@ -42,12 +42,12 @@ using ResponseBuilder = std::function<Result<CachedResponse>()>;
 // all threads. `estimated_bytes`: the estimated size of the answer; from kLargeResponseBytes on, a worker makes it. `owner`: whose
 // share of the workers and of the memory is used. timeout if the maker's other large answers take longer than a request
 // may.
-Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseKey& key,
+Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext& services, const identity::Owner& owner, const ResponseCacheKey& key,
                                       std::uint64_t estimated_bytes, const ResponseBuilder& builder);
 // A smaller content is encoded in less time than its answer is found. In bytes.
-inline constexpr std::size_t kMaxUncachedBytes = 512;
+inline constexpr std::size_t kMaxUncachedResponseBytes = 512;
 // Null unless get_or_build_response() would return an answer at once.
-CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseKey& key);
+CachedResponsePtr find_cached_response(ServiceContext& services, const ResponseCacheKey& key);
 
 // One for a node. Thread-safe.
 //
@@ -59,13 +59,13 @@ class ResponseCache {
 
   // What one I/O thread has used, so that it finds an answer again without a lock.
   struct ThreadCache {
-    std::array<std::weak_ptr<Entry>, 4096> recent;  // by the hash of the name
+    std::array<std::weak_ptr<Entry>, 4096> recent_entries;  // by the hash of the name
     std::atomic<std::uint64_t> hits = 0;
   };
 
   struct Stats {
     std::uint64_t hits = 0, misses = 0, evictions = 0;
-    std::uint64_t bytes = 0, max_bytes = 0;
+    std::uint64_t used_bytes = 0, max_bytes = 0;
   };
 
   // 1/16 of the memory, and at most 256 MiB.
@@ -83,9 +83,9 @@ class ResponseCache {
   Stats stats() const;
 
  private:
-  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::Owner&, const ResponseKey&, std::uint64_t,
+  friend Task<Result<CachedResponsePtr>> get_or_build_response(ServiceContext&, const identity::Owner&, const ResponseCacheKey&, std::uint64_t,
                                                const ResponseBuilder&);
-  friend CachedResponsePtr find_cached_response(ServiceContext&, const ResponseKey&);
+  friend CachedResponsePtr find_cached_response(ServiceContext&, const ResponseCacheKey&);
   class Impl;
   std::unique_ptr<Impl> impl_;
 };

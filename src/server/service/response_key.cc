@@ -23,18 +23,18 @@ void append_key_text(std::string& out, std::string_view text) {
 
 }  // namespace
 
-ResponseKey::ResponseKey(std::string_view kind) {
+ResponseCacheKey::ResponseCacheKey(std::string_view kind) {
   name_.reserve(kKeyReserveBytes);
   version_.reserve(kKeyReserveBytes);
   add_parameter(kind);
 }
 
-ResponseKey& ResponseKey::add_parameter(std::string_view parameter) {
+ResponseCacheKey& ResponseCacheKey::add_parameter(std::string_view parameter) {
   append_key_text(name_, parameter);
   return *this;
 }
 
-ResponseKey& ResponseKey::add_source(const Release* release) {
+ResponseCacheKey& ResponseCacheKey::add_source(const Release* release) {
   if (release == nullptr) return add_parameter("");
   has_secrets_ = has_secrets_ || release->secret || release->is_revealed;
   // The variants of a config that different callers get at the same time.
@@ -43,28 +43,28 @@ ResponseKey& ResponseKey::add_source(const Release* release) {
   // The entity tag alone identifies a release. The checksum also tells it from one of the time before a restore.
   add_version(release->etag).add_version(release->md5);
   append_key_number(version_,
-                    std::array<std::uint64_t, 5>{release->number, release->create_revision, release->flags,
+                    std::array<std::uint64_t, 5>{release->number, release->create_revision, release->consul_flags,
                                                  static_cast<std::uint64_t>(release->format),
-                                                 static_cast<std::uint64_t>(release->time.time_since_epoch().count())});
+                                                 static_cast<std::uint64_t>(release->published_at.time_since_epoch().count())});
   return *this;
 }
 
-ResponseKey& ResponseKey::add_sources(const ResponseKey& sources) {
+ResponseCacheKey& ResponseCacheKey::add_sources(const ResponseCacheKey& sources) {
   has_secrets_ = has_secrets_ || sources.has_secrets_;
   return add_parameter(sources.name_).add_version(sources.version_);
 }
 
-ResponseKey& ResponseKey::add_version(std::string_view text) {
+ResponseCacheKey& ResponseCacheKey::add_version(std::string_view text) {
   append_key_text(version_, text);
   return *this;
 }
 
-ResponseKey& ResponseKey::add_version(std::uint64_t number) {
+ResponseCacheKey& ResponseCacheKey::add_version(std::uint64_t number) {
   append_key_number(version_, number);
   return *this;
 }
 
-ResponseKey& ResponseKey::mark_secret() {
+ResponseCacheKey& ResponseCacheKey::mark_secret() {
   has_secrets_ = true;
   return add_parameter("secret");
 }

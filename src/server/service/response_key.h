@@ -11,23 +11,23 @@ namespace cc::service {
 
 // The name tells apart answers that are needed at the same time; the version tells those that follow each other.
 // Different sequences of calls give different keys, whatever the texts contain.
-class ResponseKey {
+class ResponseCacheKey {
  public:
-  ResponseKey() = default;
+  ResponseCacheKey() = default;
   // `kind`: names the function that makes the answer, such as "spring file".
-  explicit ResponseKey(std::string_view kind);
+  explicit ResponseCacheKey(std::string_view kind);
 
   // A part of the request that the answer depends on.
-  ResponseKey& add_parameter(std::string_view parameter);
+  ResponseCacheKey& add_parameter(std::string_view parameter);
   // A source as this caller gets it: after gray releases were applied, and values were decrypted. May be null.
-  ResponseKey& add_source(const Release* release);
+  ResponseCacheKey& add_source(const Release* release);
   // All parts of another key.
-  ResponseKey& add_sources(const ResponseKey& sources);
+  ResponseCacheKey& add_sources(const ResponseCacheKey& sources);
   // Something that changes with the sources.
-  ResponseKey& add_version(std::string_view text);
-  ResponseKey& add_version(std::uint64_t number);
+  ResponseCacheKey& add_version(std::string_view text);
+  ResponseCacheKey& add_version(std::uint64_t number);
   // For secret sources that were not given to add_source().
-  ResponseKey& mark_secret();
+  ResponseCacheKey& mark_secret();
   // Tells the compressed forms of an answer apart. Replaces an earlier value; the first is 0.
   void set_encoding(unsigned char encoding) { name_.front() = static_cast<char>(encoding); }
 
@@ -35,7 +35,7 @@ class ResponseKey {
   const std::string& version() const { return version_; }
   bool has_secrets() const { return has_secrets_; }
   std::size_t size_bytes() const { return name_.size() + version_.size(); }
-  bool operator==(const ResponseKey&) const = default;
+  bool operator==(const ResponseCacheKey&) const = default;
 
  private:
   std::string name_ = std::string(1, '\0');  // begins with the encoding

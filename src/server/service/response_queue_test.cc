@@ -25,21 +25,21 @@ TEST(ResponseWork, GivesEachOwnerOnePlaceOnTheWorkers) {
   const SteadyTime now = node.clock().now(), later = now + std::chrono::minutes(1);
   std::promise<void> finish;
   const std::future<void> finished = finish.get_future();
-  const auto first = node.start(run_in_turn(node.context(), ann, later, [&] { finished.wait(); }));
-  const auto second = node.start(run_in_turn(node.context(), ann, later, [] {}));
-  const auto refused = node.run(run_in_turn(node.context(), ann, now, [] {}));
+  const auto first = node.start(run_in_turn(node.services(), ann, later, [&] { finished.wait(); }));
+  const auto second = node.start(run_in_turn(node.services(), ann, later, [] {}));
+  const auto refused = node.run(run_in_turn(node.services(), ann, now, [] {}));
   EXPECT_TRUE(!refused && refused.error().code == Code::timeout);
-  EXPECT_TRUE(node.run(run_in_turn(node.context(), bob, later, [] {}))) << "another owner does not wait";
+  EXPECT_TRUE(node.run(run_in_turn(node.services(), bob, later, [] {}))) << "another owner does not wait";
   EXPECT_FALSE(second->done());
   finish.set_value();
-  EXPECT_TRUE(first->value());
-  EXPECT_TRUE(second->value());
-  EXPECT_TRUE(node.context().response_queues.empty());
+  EXPECT_TRUE(first->wait_for_result());
+  EXPECT_TRUE(second->wait_for_result());
+  EXPECT_TRUE(node.services().response_queues.empty());
 }
 
 TEST(ShortWork, LetsOthersGoFirstWhenTheTimeOfItsOwnerIsUsedUp) {
   TestNode node;
-  ServiceContext& services = node.context();
+  ServiceContext& services = node.services();
   const RequestContext busy = node.admin_context(), other = node.anonymous_context();
   ASSERT_TRUE(node.run(run_with_cpu_budget(services, busy, [&] { node.clock().advance(std::chrono::milliseconds(10)); })));
   ASSERT_TRUE(services.cpu_budget.is_exhausted(node.clock(), busy.owner()));

@@ -28,15 +28,15 @@ namespace cc::service {
 class WorkerSlot {
  public:
   // exhausted when `max_slots` places are taken. A full queue still has room for owners with few places, up to twice `max_slots`.
-  static Result<WorkerSlot> acquire(QueueUsage& usage, unsigned max_slots, const identity::Owner& owner);
+  static Result<WorkerSlot> acquire(WorkerQueueUsage& usage, unsigned max_slots, const identity::Owner& owner);
   WorkerSlot(WorkerSlot&& other) noexcept : usage_(std::exchange(other.usage_, nullptr)), owner_entry_(other.owner_entry_) {}
   WorkerSlot& operator=(WorkerSlot&&) = delete;
   ~WorkerSlot();
 
  private:
-  WorkerSlot(QueueUsage& usage, const identity::Owner& owner);
-  QueueUsage* usage_;
-  decltype(QueueUsage::slots_by_owner)::iterator owner_entry_;
+  WorkerSlot(WorkerQueueUsage& usage, const identity::Owner& owner);
+  WorkerQueueUsage* usage_;
+  decltype(WorkerQueueUsage::slots_by_owner)::iterator owner_entry_;
 };
 
 Error out_of_memory_error();

@@ -31,13 +31,13 @@ class RunOnWorkerTest : public testing::Test {
   auto count() {
     return [this](const Deadline&) -> Result<int> { return ++begun; };
   }
-  Running start(WorkKind kind, const RequestContext& by) { return node.start(run_on_worker(node.context(), by, kind, count())); }
+  Running start(WorkKind kind, const RequestContext& by) { return node.start(run_on_worker(node.services(), by, kind, count())); }
 
   // Occupies all threads for searches until release(). That takes two callers.
   void occupy_searches() {
     static_assert(WorkerPools::kScanThreads == 2);
     for (const RequestContext* by : {&ctx, &stranger}) {
-      occupants.push_back(node.start(run_on_worker(node.context(), *by, WorkKind::scan, [this](const Deadline&) {
+      occupants.push_back(node.start(run_on_worker(node.services(), *by, WorkKind::scan, [this](const Deadline&) {
         occupied.count_down();
         held.wait();
         return Result<int>(0);
@@ -49,7 +49,7 @@ class RunOnWorkerTest : public testing::Test {
     released_ = true;
     held.count_down();
     for (const auto& task : occupants)
-      static_cast<void>(task->value());
+      static_cast<void>(task->wait_for_result());
   }
 
   TestNode node;
@@ -63,15 +63,15 @@ class RunOnWorkerTest : public testing::Test {
 };
 
 TEST_F(RunOnWorkerTest, ReturnsTheResultOfTheJob) {
-  EXPECT_EQ(node.run(run_on_worker(node.context(), ctx, WorkKind::parse, count())).value(), 1);
-  const auto failed = node.run(run_on_worker(node.context(), ctx, WorkKind::parse,
+  EXPECT_EQ(node.run(run_on_worker(node.services(), ctx, WorkKind::parse, count())).value(), 1);
+  const auto failed = node.run(run_on_worker(node.services(), ctx, WorkKind::parse,
                                          [](const Deadline&) -> Result<int> { return fail(Code::conflict, "no"); }));
   EXPECT_EQ(failed.error().message, "no");
 }
 
 TEST_F(RunOnWorkerTest, ChecksumDoesNotWaitForSearches) {
   occupy_searches();
-  EXPECT_TRUE(node.run(node_status(node.context(), ctx, {.include_checksum = true})).value().checksum);
+  EXPECT_TRUE(node.run(read_node_status(node.services(), ctx, {.include_checksum = true})).value().checksum);
 }
 
 TEST_F(RunOnWorkerTest, DoesNotStartAJobAfterItsDeadline) {
@@ -82,11 +82,11 @@ TEST_F(RunOnWorkerTest, DoesNotStartAJobAfterItsDeadline) {
   const auto in_time = start(WorkKind::scan, patient);
   node.clock().advance(1min);
   release();
-  const auto refused = late->value();
+  const auto refused = late->wait_for_result();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::timeout);
   EXPECT_THAT(refused.error(), HasReason("expired_before_start"));
-  EXPECT_TRUE(in_time->value());
+  EXPECT_TRUE(in_time->wait_for_result());
   EXPECT_EQ(begun, 1);
 }
 
@@ -95,10 +95,10 @@ TEST_F(RunOnWorkerTest, EndsAWaitingRequestAtItsDeadline) {
   RequestContext hurried = ctx, in_pool = node.anonymous_context();
   hurried.deadline = in_pool.deadline = node.clock().now() + 1ms;
   in_pool.client_ip = "192.0.2.99";
-  EXPECT_EQ(start(WorkKind::scan, hurried)->value().error().code, Code::timeout);
-  EXPECT_EQ(start(WorkKind::scan, in_pool)->value().error().code, Code::timeout);
+  EXPECT_EQ(start(WorkKind::scan, hurried)->wait_for_result().error().code, Code::timeout);
+  EXPECT_EQ(start(WorkKind::scan, in_pool)->wait_for_result().error().code, Code::timeout);
   release();
-  EXPECT_EQ(start(WorkKind::scan, ctx)->value().value(), 1) << "they were never started";
+  EXPECT_EQ(start(WorkKind::scan, ctx)->wait_for_result().value(), 1) << "they were never started";
 }
 
 TEST_F(RunOnWorkerTest, GivesAllKeysOfAnOwnerOneShare) {
@@ -108,12 +108,12 @@ TEST_F(RunOnWorkerTest, GivesAllKeysOfAnOwnerOneShare) {
         std::make_shared<const identity::Caller>(identity::Caller{.kind = identity::Caller::Kind::access_key,
                                                                   .name = "key:" + std::to_string(occupants.size()),
                                                                   .key_owner = identity::Owner::from_user("ann")});
-    occupants.push_back(node.start(run_on_worker(node.context(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
+    occupants.push_back(node.start(run_on_worker(node.services(), owner_ctx, WorkKind::parse, [this](const Deadline&) -> Result<int> {
       held.wait();
       return 0;
     })));
   }
-  EXPECT_TRUE(start(WorkKind::parse, ctx)->value());
+  EXPECT_TRUE(start(WorkKind::parse, ctx)->wait_for_result());
   release();
 }
 
@@ -124,19 +124,19 @@ TEST_F(RunOnWorkerTest, ReadsForApplicationsWhileSeveralOwnersAreBusy) {
         identity::Caller{.kind = identity::Caller::Kind::access_key,
                          .name = "key:1",
                          .key_owner = identity::Owner::from_user(std::to_string(occupants.size()))});
-    occupants.push_back(node.start(run_on_worker(node.context(), owner_ctx, WorkKind::read, [this](const Deadline&) -> Result<int> {
+    occupants.push_back(node.start(run_on_worker(node.services(), owner_ctx, WorkKind::read, [this](const Deadline&) -> Result<int> {
       held.wait();
       return 0;
     })));
   }
-  EXPECT_TRUE(start(WorkKind::read, ctx)->value());
+  EXPECT_TRUE(start(WorkKind::read, ctx)->wait_for_result());
   release();
 }
 
 TEST_F(RunOnWorkerTest, RunsTheJobsOfOneRequestAtTheUsualPriority) {
   const auto priority = [](const Deadline&) -> Result<int> { return ::getpriority(PRIO_PROCESS, 0); };
   for (int i = 0; i < 500; ++i)
-    ASSERT_EQ(node.start(run_on_worker(node.context(), ctx, WorkKind::parse, priority))->value().value(), *priority({}));
+    ASSERT_EQ(node.start(run_on_worker(node.services(), ctx, WorkKind::parse, priority))->wait_for_result().value(), *priority({}));
 }
 
 TEST_F(RunOnWorkerTest, DoesNotStartTheJobOfADisconnectedClient) {
@@ -151,7 +151,7 @@ TEST_F(RunOnWorkerTest, DoesNotStartTheJobOfADisconnectedClient) {
 
 TEST_F(RunOnWorkerTest, StopsARunningJobWhenItsClientDisconnects) {
   std::latch started(1);
-  const auto left = node.start(run_on_worker(node.context(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
+  const auto left = node.start(run_on_worker(node.services(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
     started.count_down();
     while (!deadline.is_expired())
       std::this_thread::yield();
@@ -164,7 +164,7 @@ TEST_F(RunOnWorkerTest, StopsARunningJobWhenItsClientDisconnects) {
 
 TEST_F(RunOnWorkerTest, StopsARunningJobAtItsDeadline) {
   std::latch started(1);
-  const auto late = node.start(run_on_worker(node.context(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
+  const auto late = node.start(run_on_worker(node.services(), ctx, WorkKind::scan, [&](const Deadline& deadline) -> Result<int> {
     started.count_down();
     while (!deadline.is_expired())
       std::this_thread::yield();
@@ -172,19 +172,19 @@ TEST_F(RunOnWorkerTest, StopsARunningJobAtItsDeadline) {
   }));
   started.wait();
   node.clock().advance(1min);
-  EXPECT_EQ(late->value().value(), 7);
+  EXPECT_EQ(late->wait_for_result().value(), 7);
 }
 
 TEST_F(RunOnWorkerTest, StopsASlowSearch) {
   for (int i = 0; i < 200; ++i) {  // longer than SQLite runs between two checks of the time limit
-    ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(),
+    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(),
                                  {.address = ConfigAddress::parse("dev/shop/default/" + std::to_string(i)).value(),
                                   .content = "x",
                                   .format = Format::text,
                                   .comment = {},
-                                  .expected = {}})));
+                                  .expected_revision = {}})));
   }
-  const auto slow = node.run(query_state(node.context(), ctx, WorkKind::scan, [&](const state::Queries& queries) {
+  const auto slow = node.run(query_state(node.services(), ctx, WorkKind::scan, [&](const state::Queries& queries) {
     const auto visible = [&](const ConfigAddress&) {
       node.clock().advance(1s);
       return false;
@@ -193,23 +193,23 @@ TEST_F(RunOnWorkerTest, StopsASlowSearch) {
   }));
   ASSERT_FALSE(slow);
   EXPECT_EQ(slow.error().code, Code::timeout);
-  EXPECT_TRUE(node.run(list_configs(node.context(), node.admin_context(), {}, {}))) << "the connection works on";
+  EXPECT_TRUE(node.run(list_configs(node.services(), node.admin_context(), {}, {}))) << "the connection works on";
 }
 
 TEST_F(RunOnWorkerTest, RunsOtherRequestsDuringSlowSearches) {
   ASSERT_TRUE(
-      node.run(put_user(node.context(), ctx, {.name = "ann", .display_name = {}, .password = "password of ann"})));
+      node.run(put_user(node.services(), ctx, {.name = "ann", .display_name = {}, .password = "password of ann"})));
   occupy_searches();
   const RequestContext nobody = node.anonymous_context();
   node.clock().advance(1ms);
-  EXPECT_TRUE(node.run(log_in(node.context(), nobody, "ann", "password of ann")));
-  EXPECT_TRUE(node.run(publish(node.context(), node.admin_context(),
+  EXPECT_TRUE(node.run(log_in(node.services(), nobody, "ann", "password of ann")));
+  EXPECT_TRUE(node.run(publish(node.services(), node.admin_context(),
                                {.address = ConfigAddress::parse("dev/shop/default/large.txt").value(),
                                 .content = std::string(100'000, 'x'),
                                 .format = Format::text,
                                 .comment = {},
-                                .expected = {}})));
-  EXPECT_EQ(node.run(read_release(node.context(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1)).error().code,
+                                .expected_revision = {}})));
+  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), ConfigAddress::parse("dev/a/b/c").value(), 1)).error().code,
             Code::not_found);
 }
 
@@ -219,15 +219,15 @@ TEST_F(RunOnWorkerTest, RejectsJobsOfOneKindBeyondItsQueue) {
   for (int i = 0; i < 1000 && (waiting.empty() || !waiting.back()->done()); ++i)
     waiting.push_back(start(WorkKind::scan, ctx));
   ASSERT_TRUE(waiting.back()->done());
-  const auto refused = waiting.back()->value();
+  const auto refused = waiting.back()->wait_for_result();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
-  EXPECT_EQ(refused.error().details, R"({"retry_after_seconds":1})");
-  EXPECT_TRUE(start(WorkKind::query, ctx)->value());
+  EXPECT_EQ(refused.error().details_json, R"({"retry_after_seconds":1})");
+  EXPECT_TRUE(start(WorkKind::query, ctx)->wait_for_result());
   release();
   for (const auto& task : waiting)
     node.run_until([&] { return task->done(); });
-  EXPECT_TRUE(start(WorkKind::scan, ctx)->value()) << "there is room again";
+  EXPECT_TRUE(start(WorkKind::scan, ctx)->wait_for_result()) << "there is room again";
 }
 
 TEST_F(RunOnWorkerTest, ServesOthersWhileOneCallerHasFilledTheQueue) {
@@ -236,16 +236,16 @@ TEST_F(RunOnWorkerTest, ServesOthersWhileOneCallerHasFilledTheQueue) {
     return 0;
   };
   for (int i = 0; i < 1000 && (occupants.empty() || !occupants.back()->done()); ++i)
-    occupants.push_back(node.start(run_on_worker(node.context(), ctx, WorkKind::parse, slow)));
+    occupants.push_back(node.start(run_on_worker(node.services(), ctx, WorkKind::parse, slow)));
   ASSERT_TRUE(occupants.back()->done());
-  EXPECT_EQ(occupants.back()->value().error().code, Code::exhausted);
+  EXPECT_EQ(occupants.back()->wait_for_result().error().code, Code::exhausted);
   occupants.pop_back();
-  EXPECT_TRUE(start(WorkKind::parse, stranger)->value());
+  EXPECT_TRUE(start(WorkKind::parse, stranger)->wait_for_result());
 }
 
 TEST_F(RunOnWorkerTest, ReturnsAnErrorIfMemoryIsExhausted) {
   const auto response = node.run(
-      run_on_worker(node.context(), ctx, WorkKind::parse, [](const Deadline&) -> Result<int> { throw std::bad_alloc(); }));
+      run_on_worker(node.services(), ctx, WorkKind::parse, [](const Deadline&) -> Result<int> { throw std::bad_alloc(); }));
   ASSERT_FALSE(response);
   EXPECT_EQ(response.error().code, Code::exhausted);
 }

@@ -28,7 +28,7 @@ identity::AuthPolicy test_policy() {
 
 TestStateMachine::AppliedPosition TestStateMachine::last_applied() const {
   const auto position = state_.position();
-  return {.index = position.applied_index, .crc = position.applied_crc};
+  return {.index = position.applied_index, .crc = position.last_command_crc};
 }
 
 Result<std::string> TestStateMachine::apply(consensus::Index index, std::string_view command) {
@@ -61,7 +61,7 @@ Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
     if (on_done) on_done();
   };
   if (paused_) {
-    waiting_.push_back(std::move(message));
+    pending_batches_.push_back(std::move(message));
   } else {
     asio::post(io_, std::move(message));
   }
@@ -71,9 +71,9 @@ Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
 void TestStateMachine::resume() {
   const std::lock_guard lock(mutex_);
   paused_ = false;
-  for (auto& item : waiting_)
+  for (auto& item : pending_batches_)
     asio::post(io_, std::move(item));
-  waiting_.clear();
+  pending_batches_.clear();
 }
 
 consensus::Status FakeRaftCluster::status() const {
@@ -89,7 +89,7 @@ consensus::Status FakeRaftCluster::status() const {
 
 void FakeRaftCluster::read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) {
   if (hold_barriers) {
-    barriers.push_back(std::move(on_done));
+    held_barriers.push_back(std::move(on_done));
   } else if (leaderless) {
     on_done(fail(Code::unavailable, "there is no leader"));
   } else {
@@ -98,16 +98,16 @@ void FakeRaftCluster::read_barrier(consensus::Log::Timeout timeout, consensus::L
 }
 
 void FakeRaftCluster::change_membership(consensus::MembershipChange change, consensus::Log::Timeout, consensus::Log::DoneCallback on_done) {
-  auto done = on_change(change);
-  changes.push_back(std::move(change));
+  auto done = on_membership_change(change);
+  membership_changes.push_back(std::move(change));
   on_done(std::move(done));
 }
 
 TestNode::TestNode() {
   set_log_level(LogLevel::warn);
-  state_ = state::State::open(directory_.path() / "state.db", {.supported_version = state::kTestCommandVersion}).value();
-  machine_ = std::make_unique<TestStateMachine>(*state_, io_);
-  log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, *machine_).value();
+  state_ = state::State::open(directory_.path() / "state.db", {.supported_command_version = state::kTestCommandVersion}).value();
+  state_machine_ = std::make_unique<TestStateMachine>(*state_, io_);
+  log_ = consensus::Log::open({.directory = directory_.path() / "raft", .min_free_bytes = 0}, *state_machine_).value();
   queries_ = std::make_unique<state::Queries>(directory_.path() / "state.db", WorkerPools::kQueryThreads + WorkerPools::kScanThreads,
                                               [this](auto timeout) { return log_->flush(timeout); });
   audit_ = std::make_unique<AuditWriter>(directory_.path() / "audit", *log_, clock_,
@@ -119,8 +119,8 @@ TestNode::TestNode() {
                             .workers = workers_,
                             .response_cache = response_cache_,
                             .lockout = lockout_,
-                            .password_checker = passwords_,
-                            .login_queue = logins_,
+                            .password_checker = password_checker_,
+                            .login_queue = login_queue_,
                             .audit = *audit_},
                            io_,
                            view_,
@@ -129,7 +129,7 @@ TestNode::TestNode() {
   auto cluster = std::make_unique<FakeRaftCluster>(*log_);
   cluster_ = cluster.get();
   services_->cluster = std::move(cluster);
-  machine_->set_change_callback([this](state::ChangeSet changes, std::optional<state::IdentityData> identity,
+  state_machine_->set_change_callback([this](state::ChangeSet changes, std::optional<state::IdentityData> identity,
                            std::optional<state::SchemaSet> schemas, std::optional<NameMappings> mappings) {
     if (mappings) replace_mappings(*services_, std::make_shared<const NameMappings>(*std::move(mappings)));
     if (schemas) services_->schemas = std::make_shared<const state::SchemaSet>(*std::move(schemas));
@@ -156,7 +156,7 @@ TestNode::TestNode() {
 }
 
 TestNode::~TestNode() {
-  machine_->resume();
+  state_machine_->resume();
   cancel_all_waits(*services_);
   run_until_idle();
   workers_.join();
@@ -228,10 +228,10 @@ void TestNode::change_grant(const std::string& name, const Grant& grant, bool re
 }
 
 std::string TestNode::make_bearer_token(const std::string& name, std::chrono::milliseconds ttl) {
-  last_token_ = random_id();
+  last_token_id_ = random_id();
   const User* user = services_->user_directory->find_user(name);
   return "Bearer " + identity::issue_token({.user = name,
-                                            .token_id = last_token_,
+                                            .token_id = last_token_id_,
                                             .token_epoch = user != nullptr ? user->token_epoch : 0,
                                             .issued_at = clock_.wall_time(),
                                             .expires_at = clock_.wall_time() + ttl},
@@ -239,9 +239,9 @@ std::string TestNode::make_bearer_token(const std::string& name, std::chrono::mi
 }
 
 RequestContext TestNode::make_context(const std::string& authorization) {
-  auto session = services_->sessions.open(services_->user_directory, authorization, "10.0.0.1", clock_.wall_time());
+  auto session = services_->sessions.get_or_create(services_->user_directory, authorization, "10.0.0.1", clock_.wall_time());
   if (!session) throw std::runtime_error(session.error().message);
-  RequestContext ctx = make_caller_context((*session)->caller(services_->user_directory, clock_.wall_time()).value());
+  RequestContext ctx = make_caller_context((*session)->resolve_caller(services_->user_directory, clock_.wall_time()).value());
   ctx.session = *session;
   return ctx;
 }

@@ -45,9 +45,9 @@ class TestStateMachine final : public consensus::StateMachine {
     paused_ = true;
   }
   // Whether this many batches are held.
-  bool has_pending(std::size_t batches = 1) {
+  bool has_pending_batches(std::size_t min_count = 1) {
     const std::lock_guard lock(mutex_);
-    return waiting_.size() >= batches;
+    return pending_batches_.size() >= min_count;
   }
   void resume();
 
@@ -68,7 +68,7 @@ class TestStateMachine final : public consensus::StateMachine {
   std::mutex mutex_;
   ChangeCallback on_changes_;                                  // guarded by mutex_; set once
   bool paused_ = false;                                     // guarded by mutex_
-  std::vector<std::move_only_function<void()>> waiting_;  // guarded by mutex_
+  std::vector<std::move_only_function<void()>> pending_batches_;  // guarded by mutex_
 };
 
 // The Raft group of the node: a single node by default. Only for the I/O thread.
@@ -80,10 +80,10 @@ class FakeRaftCluster final : public RaftCluster {
   bool lease_expired = false;                       // reads may be stale, but there is a leader
   bool multi_node = false;                          // other nodes may have acknowledged more than this node has
   std::function<void(consensus::Status&)> status_hook;  // changes the result of status()
-  bool hold_barriers = false;                       // barriers then wait in `barriers`
-  std::vector<consensus::Log::DoneCallback> barriers;
-  std::vector<consensus::MembershipChange> changes;  // requested changes
-  std::function<Result<>(const consensus::MembershipChange&)> on_change = [](const auto&) { return Result<>(); };
+  bool hold_barriers = false;                       // barriers then wait in `held_barriers`
+  std::vector<consensus::Log::DoneCallback> held_barriers;
+  std::vector<consensus::MembershipChange> membership_changes;  // requested changes
+  std::function<Result<>(const consensus::MembershipChange&)> on_membership_change = [](const auto&) { return Result<>(); };
   // Answers for the other nodes; called on any thread.
   std::function<Result<std::string>(const consensus::PeerQuery&)> peer_handler = [](const auto&) {
     return fail(Code::unavailable, "no answer");
@@ -94,8 +94,8 @@ class FakeRaftCluster final : public RaftCluster {
   consensus::Status status() const override;
   void read_barrier(consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
   void change_membership(consensus::MembershipChange change, consensus::Log::Timeout timeout, consensus::Log::DoneCallback on_done) override;
-  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout, consensus::Log::ResponseCallback response) override {
-    response(peer_handler(request));
+  void call_peer(consensus::PeerQuery request, consensus::Log::Timeout, consensus::Log::ResponseCallback on_response) override {
+    on_response(peer_handler(request));
   }
 
  private:
@@ -108,10 +108,10 @@ class TestNode {
 
   ~TestNode();
 
-  ServiceContext& context() { return *services_; }
+  ServiceContext& services() { return *services_; }
   ManualClock& clock() { return clock_; }
-  view::View& view() { return view_; }
-  TestStateMachine& machine() { return *machine_; }
+  view::ConfigView& view() { return view_; }
+  TestStateMachine& state_machine() { return *state_machine_; }
   FakeRaftCluster& cluster() { return *cluster_; }
   const state::Queries& queries() { return *queries_; }
 
@@ -122,7 +122,7 @@ class TestNode {
 
   template <class T>
   T run(Task<T> task) {
-    return start(std::move(task))->value();
+    return start(std::move(task))->wait_for_result();
   }
 
   // A task that runs while the test continues.
@@ -145,7 +145,7 @@ class TestNode {
   class TaskHandle : public TaskHandleBase {
    public:
     using TaskHandleBase::TaskHandleBase;
-    T value() {
+    T wait_for_result() {
       wait();
       return *std::move(value_);
     }
@@ -174,7 +174,7 @@ class TestNode {
   void change_grant(const std::string& name, const Grant& grant, bool revoke = false);
   // The value of an Authorization header.
   std::string make_bearer_token(const std::string& name, std::chrono::milliseconds ttl = std::chrono::hours(1));
-  const std::string& last_token_id() const { return last_token_; }
+  const std::string& last_token_id() const { return last_token_id_; }
 
   // A call by a user, with a session, under a new request ID.
   RequestContext make_context(const std::string& authorization);
@@ -193,20 +193,20 @@ class TestNode {
   ManualClock clock_;
   ResponseCache response_cache_{8u << 20};
   asio::io_context io_{1};
-  asio::executor_work_guard<asio::io_context::executor_type> work_{io_.get_executor()};
+  asio::executor_work_guard<asio::io_context::executor_type> work_guard_{io_.get_executor()};
   WorkerPools workers_;
-  view::View view_;
+  view::ConfigView view_;
   identity::Lockout lockout_{clock_};
-  identity::PasswordChecker passwords_{lockout_, clock_};
-  LoginQueue logins_{lockout_, workers_.pool(WorkKind::password).get_executor(), WorkerPools::kPasswordThreads};
+  identity::PasswordChecker password_checker_{lockout_, clock_};
+  LoginQueue login_queue_{lockout_, workers_.pool(WorkKind::password).get_executor(), WorkerPools::kPasswordThreads};
   std::unique_ptr<state::State> state_;
-  std::unique_ptr<TestStateMachine> machine_;
+  std::unique_ptr<TestStateMachine> state_machine_;
   std::unique_ptr<consensus::Log> log_;
   std::unique_ptr<state::Queries> queries_;
   std::unique_ptr<AuditWriter> audit_;
   std::optional<ServiceContext> services_;
   FakeRaftCluster* cluster_ = nullptr;  // owned by the context
-  std::string last_token_;
+  std::string last_token_id_;
   std::deque<std::any> secret_accesses_;  // of the calls
 };
 

@@ -12,10 +12,10 @@ namespace {
 
 // Whether all matching configs are in one application.
 bool is_single_application(const view::WatchKey& watch_key) {
-  return !watch_key.is_prefix || !split_address(watch_key.address).application.empty();
+  return !watch_key.is_prefix || !split_config_address(watch_key.address).application.empty();
 }
 
-Result<> validate_watch_key(const view::WatchKey& watch_key, const Limits& limits) {
+Result<> validate_watch_key(const view::WatchKey& watch_key, const SizeLimits& limits) {
   if (!watch_key.is_prefix) {
     TRYV(ConfigAddress::parse(watch_key.address));
   } else if (watch_key.address.size() > limits.max_address_bytes()) {
@@ -34,7 +34,7 @@ Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, st
   }
   for (const view::WatchKey& watch_key : watch_keys) {
     TRYV(validate_watch_key(watch_key, services.limits));
-    const AddressParts parts = split_address(watch_key.address);
+    const ConfigAddressParts parts = split_config_address(watch_key.address);
     if (!is_single_application(watch_key) && ctx.caller->has_permission_anywhere(Permission::read, parts.environment)) continue;
     TRYV(authorize(services, ctx, Permission::read, AuditAction::config_watch, watch_key.address, parts.environment,
                    parts.application));
@@ -42,16 +42,16 @@ Result<> authorize_watch(ServiceContext& services, const RequestContext& ctx, st
   return {};
 }
 
-Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity client, std::vector<view::WatchKey> watch_keys,
+Watch::Watch(ServiceContext& services, SessionPtr session, InstanceIdentity instance, std::vector<view::WatchKey> watch_keys,
              InstanceWait instance_wait)
     : services_(services),
       session_(std::move(session)),
-      instance_(std::move(client)),
+      instance_(std::move(instance)),
       watch_keys_(std::move(watch_keys)),
       timer_(services.io.get_executor()),
       wake_([this] { timer_.cancel(); }),
       instance_wait_(std::move(instance_wait)) {
-  if (const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time()); caller) caller_ = *caller;
+  if (const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time()); caller) caller_ = *caller;
   session_->add_waiter(wake_);
 }
 
@@ -65,20 +65,20 @@ bool Watch::reserve_memory() {
     bytes += WatchMemoryBudget::estimate_bytes(watch_key.address);
   const identity::Owner owner = session_->owner();
   release_memory();
-  if (auto capacity = memory_.check_capacity(owner, bytes); !capacity) {
+  if (auto capacity = memory_reservation_.check_capacity(owner, bytes); !capacity) {
     error_ = std::move(capacity).error();
     return false;
   }
-  memory_.add(owner, bytes);
+  memory_reservation_.grow(owner, bytes);
   return true;
 }
 
 void Watch::release_memory() {
-  memory_.remove(memory_.bytes());
+  memory_reservation_.shrink(memory_reservation_.bytes());
 }
 
 bool Watch::reauthorize() {
-  const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time());
+  const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time());
   if (!caller) {
     error_ = caller.error();
     return false;
@@ -87,7 +87,7 @@ bool Watch::reauthorize() {
   caller_ = *caller;
   for (const view::WatchKey& watch_key : watch_keys_) {
     if (!is_single_application(watch_key)) continue;
-    const AddressParts parts = split_address(watch_key.address);
+    const ConfigAddressParts parts = split_config_address(watch_key.address);
     if (auto allowed = caller_->require_permission(Permission::read, parts.environment, parts.application); !allowed) {
       error_ = std::move(allowed).error();
       return false;
@@ -96,9 +96,9 @@ bool Watch::reauthorize() {
   return true;
 }
 
-view::View::Filter Watch::visibility_filter() const {
+view::ConfigView::ReleaseFilter Watch::visibility_filter() const {
   return [this](const view::PackedRelease& release) {
-    const AddressParts parts = split_address(release.address());
+    const ConfigAddressParts parts = split_config_address(release.address());
     return caller_->has_permission(Permission::read, parts.environment, parts.application) &&
            !(release.secret() && caller_->kind == identity::Caller::Kind::anonymous);
   };
@@ -111,7 +111,7 @@ SteadyTime Watch::clamp_deadline(SteadyTime requested) const {
 
 bool Watch::prepare_wait(SteadyTime deadline) {
   const bool waits = register_wait(deadline);
-  instance_wait_.set_pending(waits);
+  instance_wait_.set_response_pending(waits);
   return waits;
 }
 
@@ -119,13 +119,13 @@ bool Watch::register_wait(SteadyTime deadline) {
   services_.view.remove_waiter(waiter_);
   release_memory();
   if (!reauthorize() || services_.stopping) return false;
-  advance(waiter_.unchanged_through());  // the search need not look at the changes of other configs during the wait
+  advance_to(waiter_.last_unchanged_revision());  // the search need not look at the changes of other configs during the wait
   const auto found = services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_);
   if (found.found) {
-    advance(found.revision - 1);  // skips hidden configs at the next call
+    advance_to(found.revision - 1);  // skips hidden configs at the next call
     return false;
   }
-  advance(found.revision);  // the caller may see none of the changes
+  advance_to(found.revision);  // the caller may see none of the changes
   if (found.revision < services_.view.revision()) {
     timer_.expires_after(SteadyTime::duration::zero());
     return true;
@@ -141,7 +141,7 @@ bool Watch::has_changes() const {
   return services_.view.find_oldest_change(watch_keys_, visibility_filter(), instance_).found;
 }
 
-Watch::Changes Watch::changes(std::size_t limit) {
+Watch::Changes Watch::collect_changes(std::size_t limit) {
   auto found = services_.view.find_changes(watch_keys_, limit, visibility_filter(), instance_);
   for (ReleasePtr& release : found.releases)
     release = redact_for_listing(*caller_, std::move(release));
@@ -150,13 +150,13 @@ Watch::Changes Watch::changes(std::size_t limit) {
   return {.releases = std::move(found.releases), .revision = std::max(found.revision, seen)};
 }
 
-void Watch::advance(Revision revision) {
+void Watch::advance_to(Revision revision) {
   for (view::WatchKey& watch_key : watch_keys_)
     watch_key.after_revision = std::max(watch_key.after_revision, revision);
 }
 
-RevisionWatch::RevisionWatch(ServiceContext& services, SessionPtr session, Revision after)
-    : services_(services), session_(std::move(session)), after_(after), timer_(services.io.get_executor()), wake_([this] {
+RevisionWatch::RevisionWatch(ServiceContext& services, SessionPtr session, Revision after_revision)
+    : services_(services), session_(std::move(session)), after_revision_(after_revision), timer_(services.io.get_executor()), wake_([this] {
         timer_.cancel();
       }) {
   session_->add_waiter(wake_);
@@ -168,20 +168,20 @@ RevisionWatch::~RevisionWatch() {
 
 bool RevisionWatch::prepare_wait(SteadyTime deadline) {
   const Timestamp wall = services_.clock.wall_time();
-  const auto& caller = session_->caller(services_.user_directory, wall);
+  const auto& caller = session_->resolve_caller(services_.user_directory, wall);
   const SteadyTime now = services_.clock.now();
-  if (!caller || services_.view.revision() > after_ || services_.stopping || now >= deadline) return false;
+  if (!caller || services_.view.revision() > after_revision_ || services_.stopping || now >= deadline) return false;
   timer_.expires_after(clamp_to_expiry(**caller, wall, deadline - now));
   // Avoids an overflow.
-  if (!waiter_.is_waiting()) services_.view.wait_for_revision(waiter_, std::max(after_ + 1, after_), wake_);
+  if (!waiter_.is_waiting()) services_.view.wait_for_revision(waiter_, std::max(after_revision_ + 1, after_revision_), wake_);
   return true;
 }
 
-Result<contract::WatchRevisionsResponse> RevisionWatch::revision() const {
-  const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time());
+Result<contract::WatchRevisionsResponse> RevisionWatch::make_response() const {
+  const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time());
   if (!caller) return fail(caller.error());
-  return contract::WatchRevisionsResponse{.revision = std::max(services_.view.revision(), after_),
-                                  .changed = services_.recent_commits.changes_since(after_, **caller)};
+  return contract::WatchRevisionsResponse{.revision = std::max(services_.view.revision(), after_revision_),
+                                  .changed = services_.recent_commits.changes_since(after_revision_, **caller)};
 }
 
 }  // namespace cc::service

@@ -31,38 +31,38 @@ struct WatchMemoryBudget {
   // The memory of one client. The destructor releases it.
   class Reservation {
    public:
-    explicit Reservation(WatchMemoryBudget& memory) : memory_(memory) {}
+    explicit Reservation(WatchMemoryBudget& budget) : budget_(budget) {}
     Reservation(const Reservation&) = delete;
     Reservation& operator=(const Reservation&) = delete;
-    ~Reservation() { remove(bytes_); }
+    ~Reservation() { shrink(bytes_); }
 
     // unavailable if the client cannot have `extra_bytes` bytes.
     Result<> check_capacity(const identity::Owner& owner, std::size_t extra_bytes) const {
-      if (bytes_ + extra_bytes <= kGuaranteedBytes || memory_.used_bytes + extra_bytes <= memory_.max_bytes) return {};
-      const auto it = memory_.bytes_by_owner.find(owner);
-      const bool is_light_user = (it == memory_.bytes_by_owner.end() ? 0 : it->second) + extra_bytes <= memory_.max_bytes / 8;
-      if (is_light_user && memory_.used_bytes + extra_bytes <= memory_.max_bytes + memory_.max_bytes / 2) return {};
+      if (bytes_ + extra_bytes <= kGuaranteedBytes || budget_.used_bytes + extra_bytes <= budget_.max_bytes) return {};
+      const auto it = budget_.bytes_by_owner.find(owner);
+      const bool is_light_user = (it == budget_.bytes_by_owner.end() ? 0 : it->second) + extra_bytes <= budget_.max_bytes / 8;
+      if (is_light_user && budget_.used_bytes + extra_bytes <= budget_.max_bytes + budget_.max_bytes / 2) return {};
       return fail(errors::WatchMemoryExhausted{});
     }
     // All bytes count for the owner of the first ones.
-    void add(const identity::Owner& owner, std::size_t extra_bytes) {
+    void grow(const identity::Owner& owner, std::size_t extra_bytes) {
       if (extra_bytes == 0) return;
-      if (bytes_ == 0) owner_entry_ = memory_.bytes_by_owner.try_emplace(owner).first;
+      if (bytes_ == 0) owner_entry_ = budget_.bytes_by_owner.try_emplace(owner).first;
       bytes_ += extra_bytes;
       owner_entry_->second += extra_bytes;
-      memory_.used_bytes += extra_bytes;
+      budget_.used_bytes += extra_bytes;
     }
-    void remove(std::size_t freed_bytes) {
+    void shrink(std::size_t freed_bytes) {
       if (freed_bytes == 0) return;
       bytes_ -= freed_bytes;
-      memory_.used_bytes -= freed_bytes;
+      budget_.used_bytes -= freed_bytes;
       owner_entry_->second -= freed_bytes;
-      if (owner_entry_->second == 0) memory_.bytes_by_owner.erase(owner_entry_);
+      if (owner_entry_->second == 0) budget_.bytes_by_owner.erase(owner_entry_);
     }
     std::size_t bytes() const { return bytes_; }
 
    private:
-    WatchMemoryBudget& memory_;
+    WatchMemoryBudget& budget_;
     std::map<identity::Owner, std::size_t>::iterator owner_entry_;  // valid unless bytes_ is 0
     std::size_t bytes_ = 0;
   };

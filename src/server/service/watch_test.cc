@@ -28,7 +28,7 @@ Task<WatchOutcome> watch(ServiceContext& services, SessionPtr session, std::vect
     co_await watch.async_wait();
   WatchOutcome ended{.refused = watch.error(), .stopping = watch.is_stopping()};
   if (ended.refused) co_return ended;
-  const auto changes = watch.changes();
+  const auto changes = watch.collect_changes();
   ended.revision = changes.revision;
   for (const ReleasePtr& release : changes.releases) {
     ended.keys.push_back(release->address_text);
@@ -41,7 +41,7 @@ class WatchTest : public testing::Test {
  protected:
   Revision publish(const std::string& key, const std::string& content = "x") {
     const auto change =
-        node.run(service::publish(node.context(), node.admin_context(),
+        node.run(service::publish(node.services(), node.admin_context(),
                                   {.address = ConfigAddress::parse(key).value(), .content = content, .format = Format::text}));
     if (!change) throw std::runtime_error(change.error().message);
     return change->revision;
@@ -55,7 +55,7 @@ class WatchTest : public testing::Test {
     return {.revision = revision, .release = release};
   }
   auto start(std::vector<view::WatchKey> interests, const std::string& token, SteadyTime::duration wait = minutes(5)) {
-    return node.start(watch(node.context(), node.make_context(token).session, std::move(interests), node.clock().now() + wait));
+    return node.start(watch(node.services(), node.make_context(token).session, std::move(interests), node.clock().now() + wait));
   }
   auto start(std::vector<view::WatchKey> interests, SteadyTime::duration wait = minutes(5)) {
     return start(std::move(interests), node.make_bearer_token("admin"), wait);
@@ -68,7 +68,7 @@ TEST_F(WatchTest, ReturnsNewerReleasesImmediately) {
   const auto revision = publish("dev/shop/default/a");
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision - 1}});
   EXPECT_TRUE(watching->done());
-  EXPECT_THAT(watching->value().revisions, ElementsAre(revision));
+  EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(revision));
 }
 
 TEST_F(WatchTest, WakesForTheNextChange) {
@@ -79,7 +79,7 @@ TEST_F(WatchTest, WakesForTheNextChange) {
   publish("dev/shop/default/ab");
   EXPECT_FALSE(watching->done());
   const auto next = publish("dev/shop/default/a", "y");
-  EXPECT_THAT(watching->value().revisions, ElementsAre(next));
+  EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(next));
   EXPECT_EQ(node.view().waiter_count(), 0u);
 }
 
@@ -87,21 +87,21 @@ TEST_F(WatchTest, WakesForADeletion) {
   const auto revision = publish("dev/shop/default/a");
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision}});
   const auto deleted =
-      node.run(delete_config(node.context(), node.admin_context(), ConfigAddress::parse("dev/shop/default/a").value(), "", {}));
-  EXPECT_THAT(watching->value().revisions, ElementsAre(deleted->revision));
+      node.run(delete_config(node.services(), node.admin_context(), ConfigAddress::parse("dev/shop/default/a").value(), "", {}));
+  EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(deleted->revision));
 }
 
 TEST_F(WatchTest, SeesAChangeBetweenTheResponseAndTheNextRequest) {
   const SteadyTime deadline = node.clock().now() + minutes(1);
-  Watch watch(node.context(), node.admin_context().session, {}, {{.address = "dev/shop/", .is_prefix = true, .after_revision = 0}}, {});
+  Watch watch(node.services(), node.admin_context().session, {}, {{.address = "dev/shop/", .is_prefix = true, .after_revision = 0}}, {});
   auto published = publish("dev/shop/default/a", "0");
   for (int i = 1; i <= 20; ++i) {
     ASSERT_FALSE(watch.prepare_wait(deadline));
-    const auto received = watch.changes();
+    const auto received = watch.collect_changes();
     ASSERT_THAT(received.releases, testing::SizeIs(1));
     ASSERT_EQ(received.releases[0]->revision, published);
     published = publish("dev/shop/default/" + std::string(i % 2 == 0 ? "a" : "b"), std::to_string(i));
-    watch.advance(received.revision);
+    watch.advance_to(received.revision);
   }
 }
 
@@ -112,13 +112,13 @@ TEST_F(WatchTest, SeesAChangeBetweenTwoWaits) {
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 1)}), seen + 1);
   EXPECT_EQ(node.view().waiter_count(), 0u) << "woken, and has not run yet";
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
-  EXPECT_THAT(watching->value().revisions, ElementsAre(seen + 2));
+  EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(seen + 2));
 
   // The third arrives between that response and the next wait.
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 3)}), seen + 3);
   watching = start({{.address = "dev/shop/default/a", .after_revision = seen + 2}});
   EXPECT_TRUE(watching->done());
-  EXPECT_THAT(watching->value().revisions, ElementsAre(seen + 3));
+  EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(seen + 3));
 }
 
 TEST_F(WatchTest, SeesAChangeWhileItReadsAgain) {
@@ -128,7 +128,7 @@ TEST_F(WatchTest, SeesAChangeWhileItReadsAgain) {
   auto watching = start({{.address = "dev/", .is_prefix = true, .after_revision = seen}}, node.make_bearer_token("vera"));
   node.view().update(view::pack(std::vector{change("dev/other/default/a", seen + 1)}), seen + 1);
   node.view().update(view::pack(std::vector{change("dev/shop/default/a", seen + 2)}), seen + 2);
-  EXPECT_THAT(watching->value().keys, ElementsAre("dev/shop/default/a"));
+  EXPECT_THAT(watching->wait_for_result().keys, ElementsAre("dev/shop/default/a"));
 }
 
 TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
@@ -141,7 +141,7 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
   events.push_back(change("dev/shop/default/a", visible));
   node.view().update(view::pack(events), visible);
 
-  Watch watch(node.context(), node.make_context(node.make_bearer_token("vera")).session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}},
+  Watch watch(node.services(), node.make_context(node.make_bearer_token("vera")).session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}},
               {});
   const SteadyTime deadline = node.clock().now() + minutes(1);
   int turns = 0;
@@ -150,11 +150,11 @@ TEST_F(WatchTest, SkipsManyHiddenConfigsWithoutBlockingTheThread) {
     ++turns;
   }
   EXPECT_GE(turns, 4);
-  const auto received = watch.changes(10);
+  const auto received = watch.collect_changes(10);
   ASSERT_EQ(received.releases.size(), 1u);
   EXPECT_EQ(received.releases[0]->revision, visible);
   EXPECT_EQ(received.revision, visible);
-  watch.advance(received.revision);
+  watch.advance_to(received.revision);
   EXPECT_TRUE(watch.prepare_wait(deadline));
   EXPECT_EQ(node.view().waiter_count(), 1u);
 }
@@ -176,7 +176,7 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
         last = change.value().revision;
       }
       co_return last;
-    }(node.context(), keys[k], calls[k])));
+    }(node.services(), keys[k], calls[k])));
   }
   std::vector<std::shared_ptr<TestNode::TaskHandle<Revision>>> watchers;
   for (const std::string& key : keys) {
@@ -188,10 +188,10 @@ TEST_F(WatchTest, EndsAtTheLatestReleaseDespiteConcurrentPublishes) {
         seen = ended.revisions.front();
         if (services.view.find(out)->content.unchecked_bytes() == std::to_string(kPerPublisher - 1)) co_return seen;
       }
-    }(node.context(), node.admin_context().session, key)));
+    }(node.services(), node.admin_context().session, key)));
   }
   for (std::size_t k = 0; k < keys.size(); ++k)
-    EXPECT_EQ(watchers[k]->value(), publishers[k]->value());
+    EXPECT_EQ(watchers[k]->wait_for_result(), publishers[k]->wait_for_result());
 }
 
 TEST_F(WatchTest, ReturnsNothingAfterATimeout) {
@@ -199,7 +199,7 @@ TEST_F(WatchTest, ReturnsNothingAfterATimeout) {
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = revision}}, milliseconds(5));
   EXPECT_FALSE(watching->done());
   node.clock().advance(milliseconds(5));
-  const auto ended = watching->value();
+  const auto ended = watching->wait_for_result();
   EXPECT_THAT(ended.keys, IsEmpty());
   EXPECT_EQ(ended.revision, revision);
   EXPECT_FALSE(ended.refused);
@@ -207,8 +207,8 @@ TEST_F(WatchTest, ReturnsNothingAfterATimeout) {
 
 TEST_F(WatchTest, EndsAtShutdown) {
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}});
-  cancel_all_waits(node.context());
-  EXPECT_TRUE(watching->value().stopping);
+  cancel_all_waits(node.services());
+  EXPECT_TRUE(watching->wait_for_result().stopping);
 }
 
 TEST_F(WatchTest, FreesItsMemoryWhenTheClientDisconnects) {
@@ -227,13 +227,13 @@ TEST_F(WatchTest, FreesItsMemoryWhenTheClientDisconnects) {
 }
 
 TEST_F(WatchTest, RefusesLongListsWithoutMemory) {
-  node.context().watch_memory.max_bytes = 1u << 20;
+  node.services().watch_memory.max_bytes = 1u << 20;
   std::vector<view::WatchKey> many;
   for (int i = 0; i < 2000; ++i)
     many.push_back({.address = "dev/shop/default/" + std::to_string(i), .after_revision = 0});
   auto first = start(many);
   EXPECT_FALSE(first->done());
-  const auto second = start(many)->value();
+  const auto second = start(many)->wait_for_result();
   ASSERT_TRUE(second.refused);
   EXPECT_THAT(second.refused->message, HasReason("watch_memory_exhausted"));
   auto usual = start({{.address = "dev/shop/default/a", .after_revision = 0}});
@@ -242,10 +242,10 @@ TEST_F(WatchTest, RefusesLongListsWithoutMemory) {
   node.run_until([&] { return first->done(); });
   auto third = start(many);
   EXPECT_FALSE(third->done());
-  cancel_all_waits(node.context());
-  EXPECT_TRUE(third->value().stopping);
-  EXPECT_TRUE(usual->value().stopping);
-  EXPECT_EQ(node.context().watch_memory.used_bytes, 0u);
+  cancel_all_waits(node.services());
+  EXPECT_TRUE(third->wait_for_result().stopping);
+  EXPECT_TRUE(usual->wait_for_result().stopping);
+  EXPECT_EQ(node.services().watch_memory.used_bytes, 0u);
 }
 
 TEST(WatchMemory, KeepsRoomForOwnersThatUseLittle) {
@@ -253,7 +253,7 @@ TEST(WatchMemory, KeepsRoomForOwnersThatUseLittle) {
   WatchMemoryBudget memory{.max_bytes = 1u << 20};
   {
     WatchMemoryBudget::Reservation first(memory), second(memory);
-    first.add(ann, memory.max_bytes);
+    first.grow(ann, memory.max_bytes);
     EXPECT_FALSE(second.check_capacity(ann, 100'000));
     EXPECT_TRUE(second.check_capacity(bob, 100'000));
   }
@@ -269,7 +269,7 @@ TEST_F(WatchTest, ReturnsAndWakesOnlyForReadableConfigsOfAPrefix) {
   node.run_until_idle();
   EXPECT_FALSE(watching->done());
   const auto readable = publish("dev/shop/default/a");
-  const auto ended = watching->value();
+  const auto ended = watching->wait_for_result();
   EXPECT_THAT(ended.keys, ElementsAre("dev/shop/default/a"));
   EXPECT_EQ(ended.revision, readable);
 }
@@ -280,7 +280,7 @@ TEST_F(WatchTest, WaitsForARevisionThatOnlyAnotherNodeHas) {
   publish("dev/shop/default/a", "y");  // the client has this revision from another node
   EXPECT_FALSE(watching->done());
   const auto next = publish("dev/shop/default/a", "z");
-  EXPECT_THAT(watching->value().revisions, ElementsAre(next));
+  EXPECT_THAT(watching->wait_for_result().revisions, ElementsAre(next));
 }
 
 TEST_F(WatchTest, NeverReturnsADecreasingRevision) {
@@ -289,7 +289,7 @@ TEST_F(WatchTest, NeverReturnsADecreasingRevision) {
       {{.address = "dev/shop/default/a", .after_revision = revision + 7}, {.address = "dev/shop/default/b", .after_revision = revision + 5}},
       milliseconds(5));
   node.clock().advance(milliseconds(5));
-  const auto ended = watching->value();
+  const auto ended = watching->wait_for_result();
   EXPECT_THAT(ended.keys, IsEmpty());
   EXPECT_EQ(ended.revision, revision + 5) << "further, and what the second has not seen would be missed";
 }
@@ -302,7 +302,7 @@ TEST_F(WatchTest, EndsWhenTheTokenIsRevoked) {
   command.mutable_revoke_token()->set_user("admin");
   command.mutable_revoke_token()->set_expires_ms((node.clock().wall_time() + minutes(60)).time_since_epoch().count());
   node.must_propose(std::move(command));
-  const auto ended = other->value();
+  const auto ended = other->wait_for_result();
   ASSERT_TRUE(ended.refused);
   EXPECT_EQ(ended.refused->code, Code::unauthenticated);
   node.run_until_idle();
@@ -313,7 +313,7 @@ TEST_F(WatchTest, EndsWhenTheTokenExpires) {
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("admin", milliseconds(5)));
   EXPECT_FALSE(watching->done());
   node.clock().advance(milliseconds(5));
-  const auto ended = watching->value();
+  const auto ended = watching->wait_for_result();
   ASSERT_TRUE(ended.refused);
   EXPECT_EQ(ended.refused->code, Code::unauthenticated);
 }
@@ -330,12 +330,12 @@ TEST_F(WatchTest, ReturnsNothingAtShutdownWithoutPermission) {
   const Grant grant{.role = Role::viewer, .scope = {.application = "shop"}};
   node.create_user("vera", {grant});
   const auto revision = publish("dev/shop/default/a");
-  Watch watch(node.context(), node.make_context(node.make_bearer_token("vera")).session, {},
+  Watch watch(node.services(), node.make_context(node.make_bearer_token("vera")).session, {},
               {{.address = "dev/shop/default/a", .after_revision = revision}}, {});
   ASSERT_TRUE(watch.prepare_wait(node.clock().now() + minutes(1)));
   node.change_grant("vera", grant, true);
   publish("dev/shop/default/a", "secret");
-  node.context().stopping = true;
+  node.services().stopping = true;
   EXPECT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
   ASSERT_TRUE(watch.error());
   EXPECT_EQ(watch.error()->code, Code::permission_denied);
@@ -346,7 +346,7 @@ TEST_F(WatchTest, EndsWhenAGrantIsRevoked) {
   node.create_user("vera", {grant});
   auto watching = start({{.address = "dev/shop/default/a", .after_revision = 0}}, node.make_bearer_token("vera"));
   node.change_grant("vera", grant, true);
-  const auto ended = watching->value();
+  const auto ended = watching->wait_for_result();
   ASSERT_TRUE(ended.refused);
   EXPECT_EQ(ended.refused->code, Code::permission_denied);
 }
@@ -360,7 +360,7 @@ TEST_F(WatchTest, AnswersManyClientsOfOneConfig) {
   EXPECT_EQ(node.view().waiter_count(), 500u);
   const auto next = publish("dev/shop/default/a", "y");
   for (auto& item : watching)
-    EXPECT_THAT(item->value().revisions, ElementsAre(next));
+    EXPECT_THAT(item->wait_for_result().revisions, ElementsAre(next));
 }
 
 TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
@@ -376,13 +376,13 @@ TEST_F(WatchTest, EndsALimitedResponseWithACompleteRevision) {
   publish("dev/shop/default/first");
   const auto together = node.must_propose(std::move(command)).revision();
   const auto last = publish("dev/shop/default/last");
-  Watch watch(node.context(), node.admin_context().session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
+  Watch watch(node.services(), node.admin_context().session, {}, {{.address = "dev/", .is_prefix = true, .after_revision = 0}}, {});
   ASSERT_FALSE(watch.prepare_wait(node.clock().now() + minutes(1)));
-  const auto first_part = watch.changes(3);
+  const auto first_part = watch.collect_changes(3);
   EXPECT_EQ(first_part.releases.size(), 11u);
   EXPECT_EQ(first_part.revision, together);
-  watch.advance(first_part.revision);
-  const auto rest = watch.changes(3);
+  watch.advance_to(first_part.revision);
+  const auto rest = watch.collect_changes(3);
   ASSERT_EQ(rest.releases.size(), 1u);
   EXPECT_EQ(rest.releases[0]->revision, last);
   EXPECT_EQ(rest.revision, last);
@@ -392,7 +392,7 @@ TEST_F(WatchTest, RequiresPermission) {
   node.create_user("vera", {{.role = Role::viewer, .scope = {.environment = "dev", .application = "shop"}}});
   const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
   const auto allowed = [&](const RequestContext& ctx, view::WatchKey watch_key) {
-    return authorize_watch(node.context(), ctx, std::vector{std::move(watch_key)}).has_value();
+    return authorize_watch(node.services(), ctx, std::vector{std::move(watch_key)}).has_value();
   };
   EXPECT_TRUE(allowed(vera, {.address = "dev/shop/default/a"}));
   EXPECT_TRUE(allowed(vera, {.address = "dev/shop/", .is_prefix = true}));
@@ -406,21 +406,21 @@ TEST_F(WatchTest, RequiresPermission) {
 
 TEST_F(WatchTest, RejectsInvalidAndTooManyKeys) {
   const RequestContext admin = node.admin_context();
-  EXPECT_FALSE(authorize_watch(node.context(), admin, {}));
-  EXPECT_FALSE(authorize_watch(node.context(), admin, std::vector<view::WatchKey>{{.address = "no-key"}}));
+  EXPECT_FALSE(authorize_watch(node.services(), admin, {}));
+  EXPECT_FALSE(authorize_watch(node.services(), admin, std::vector<view::WatchKey>{{.address = "no-key"}}));
   std::vector<view::WatchKey> many(kMaxWatchKeys, {.address = "dev/a/b/c"});
-  EXPECT_TRUE(authorize_watch(node.context(), admin, many));
+  EXPECT_TRUE(authorize_watch(node.services(), admin, many));
   many.push_back({.address = "dev/a/b/c"});
-  EXPECT_FALSE(authorize_watch(node.context(), admin, many));
+  EXPECT_FALSE(authorize_watch(node.services(), admin, many));
 }
 
 TEST_F(WatchTest, RejectsAnImpossiblePrefix) {
   const auto verdict = [&](std::size_t size) {
-    return authorize_watch(node.context(), node.admin_context(),
+    return authorize_watch(node.services(), node.admin_context(),
                            std::vector<view::WatchKey>{{.address = std::string(size, 'x'), .is_prefix = true}});
   };
-  EXPECT_TRUE(verdict(Limits{}.max_address_bytes()));
-  const auto refused = verdict(Limits{}.max_address_bytes() + 1);
+  EXPECT_TRUE(verdict(SizeLimits{}.max_address_bytes()));
+  const auto refused = verdict(SizeLimits{}.max_address_bytes() + 1);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
   EXPECT_LT(refused.error().message.size(), 200u);

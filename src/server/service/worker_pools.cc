@@ -74,7 +74,7 @@ struct WorkerPools::Job {
   bool was_queued = false;
   const std::function<void()>* work = nullptr;       // valid until the request is resumed
   std::move_only_function<void()> resume;            // guarded by mutex_; null when it was taken
-  std::optional<std::list<JobPtr>::iterator> position;  // in OwnerQueue::waiting; guarded by mutex_
+  std::optional<std::list<JobPtr>::iterator> position;  // in OwnerQueue::waiting_jobs; guarded by mutex_
 };
 
 WorkerPools::WorkerPools() {
@@ -108,12 +108,12 @@ void WorkerPools::admit(const JobPtr& job) {
   {
     const std::lock_guard lock(mutex_);
     OwnerQueue& queue = queues_[job->key];
-    if (queue.running == max_threads_per_owner(job->key.first)) {
+    if (queue.running_count == max_threads_per_owner(job->key.first)) {
       job->was_queued = true;
-      job->position = queue.waiting.insert(queue.waiting.end(), job);
+      job->position = queue.waiting_jobs.insert(queue.waiting_jobs.end(), job);
       return;
     }
-    ++queue.running;
+    ++queue.running_count;
   }
   start(job);
 }
@@ -135,7 +135,7 @@ void WorkerPools::start(JobPtr job) {
 // Returns what resumes the request; null for all but the first call.
 std::move_only_function<void()> WorkerPools::take_continuation(Job& job) {
   const std::lock_guard lock(mutex_);
-  if (const auto position = std::exchange(job.position, std::nullopt)) queues_.at(job.key).waiting.erase(*position);
+  if (const auto position = std::exchange(job.position, std::nullopt)) queues_.at(job.key).waiting_jobs.erase(*position);
   return std::exchange(job.resume, nullptr);
 }
 
@@ -144,12 +144,12 @@ void WorkerPools::start_next(const QueueKey& key) {
   {
     const std::lock_guard lock(mutex_);
     OwnerQueue& queue = queues_.at(key);
-    if (queue.waiting.empty()) {
-      if (--queue.running == 0) queues_.erase(key);
+    if (queue.waiting_jobs.empty()) {
+      if (--queue.running_count == 0) queues_.erase(key);
       return;
     }
-    next = std::move(queue.waiting.front());
-    queue.waiting.pop_front();
+    next = std::move(queue.waiting_jobs.front());
+    queue.waiting_jobs.pop_front();
     next->position.reset();
   }
   start(std::move(next));

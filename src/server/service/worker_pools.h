@@ -38,7 +38,7 @@ enum class WorkKind : unsigned char {
 inline constexpr std::size_t kWorkKindCount = 11;
 
 // The places that requests have in one queue of an I/O thread: see WorkerSlot.
-struct QueueUsage {
+struct WorkerQueueUsage {
   unsigned used_slots = 0;
   std::map<identity::Owner, unsigned> slots_by_owner;  // only owners that have places
 };
@@ -64,8 +64,8 @@ class WorkerPools {
   using JobPtr = std::shared_ptr<Job>;
   using QueueKey = std::pair<WorkKind, identity::Owner>;
   struct OwnerQueue {
-    std::size_t running = 0;
-    std::list<JobPtr> waiting;
+    std::size_t running_count = 0;
+    std::list<JobPtr> waiting_jobs;
   };
 
   void admit(const JobPtr& job);

@@ -19,9 +19,9 @@ void CatchUpTracker::update(const RaftNode& raft, Connectivity connectivity, Ste
   const bool silent = raft.is_stale();
   // While this thread applies much, or gets no processor, it reads no messages. That does not show that there is no
   // leader.
-  if (updated_at_) search_time_ += std::min<SteadyTime::duration>(now - *updated_at_, election_timeout_);
-  if (!silent) search_time_ = {};
-  if (!raft.empty()) updated_at_ = now;
+  if (updated_at_) leader_search_duration_ += std::min<SteadyTime::duration>(now - *updated_at_, election_timeout_);
+  if (!silent) leader_search_duration_ = {};
+  if (!raft.is_log_empty()) updated_at_ = now;
   // This thread may have been stopped, and then have received a message before this check. A leader may have been
   // replaced in the meantime.
   const SteadyTime last_contact = raft.role() == Role::leader ? now : raft.last_leader_contact();
@@ -38,14 +38,14 @@ void CatchUpTracker::update(const RaftNode& raft, Connectivity connectivity, Ste
 
 void CatchUpTracker::on_log_closed(SteadyTime now) {
   leader_found_at_.reset();
-  connectivity_.reaches_quorum = false;
-  if (updated_at_) search_time_ += now - std::exchange(*updated_at_, now);
+  connectivity_.can_reach_quorum = false;
+  if (updated_at_) leader_search_duration_ += now - std::exchange(*updated_at_, now);
 }
 
 void CatchUpTracker::request_read_index(SteadyTime now) {
   requested_epoch_ = epoch_;
   retry_at_ = now + election_timeout_;  // the question may be refused
-  requests_.read_barrier(now + kCommitIndexTimeout, [reached = caught_up_epoch_, epoch = epoch_](const Result<>& delivered) {
+  router_.read_barrier(now + kCommitIndexTimeout, [reached = caught_up_epoch_, epoch = epoch_](const Result<>& delivered) {
     if (!delivered) return;
     std::uint64_t latest = *reached;
     while (latest < epoch && !reached->compare_exchange_weak(latest, epoch)) {
@@ -53,16 +53,16 @@ void CatchUpTracker::request_read_index(SteadyTime now) {
   });
 }
 
-bool CatchUpTracker::should_divert_clients(bool behind_site, SteadyTime now) const {
+bool CatchUpTracker::should_divert_clients(bool is_behind_site_peers, SteadyTime now) const {
   // The first lease comes a moment later. A node that is too far from the leader for one serves all the same.
   if (is_caught_up()) return !had_clients_ && !connectivity_.has_lease && leader_found_at_ && now - *leader_found_at_ < election_timeout_;
   // The observers of a site lose and find the voters together, so their clients have no better node.
   if (is_observer_ && had_clients_) return false;
-  if (is_observer_ && !connectivity_.reaches_voter && !leader_found_at_) return search_time_ < election_timeout_;
+  if (is_observer_ && !connectivity_.can_reach_voter && !leader_found_at_) return leader_search_duration_ < election_timeout_;
   // All nodes are interrupted together by a long apply. Then their clients have no better node either.
-  if (leader_found_at_) return !had_clients_ || (behind_site && now - *leader_found_at_ >= election_timeout_);
+  if (leader_found_at_) return !had_clients_ || (is_behind_site_peers && now - *leader_found_at_ >= election_timeout_);
   // With a majority there is or will be a leader. If this node counted as ready, a rolling update would stop the next.
-  return !had_clients_ && (search_time_ < kSearchTimeouts * election_timeout_ || (connectivity_.reaches_quorum && !is_observer_));
+  return !had_clients_ && (leader_search_duration_ < kSearchTimeouts * election_timeout_ || (connectivity_.can_reach_quorum && !is_observer_));
 }
 
 }  // namespace cc::consensus

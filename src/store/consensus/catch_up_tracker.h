@@ -16,11 +16,11 @@ namespace cc::consensus {
 
 class CatchUpTracker {
  public:
-  CatchUpTracker(RequestRouter& requests, std::chrono::milliseconds election_timeout)
-      : requests_(requests), election_timeout_(election_timeout) {}
+  CatchUpTracker(RequestRouter& router, std::chrono::milliseconds election_timeout)
+      : router_(router), election_timeout_(election_timeout) {}
 
   struct Connectivity {
-    bool reaches_voter = false, reaches_quorum = false;  // of the voters, including this node
+    bool can_reach_voter = false, can_reach_quorum = false;  // of the voters, including this node
     bool has_lease = false;                        // ReadLease::has_lease()
   };
   // In each turn while the group is open. When the node finds a leader, also after an interruption of
@@ -30,13 +30,13 @@ class CatchUpTracker {
 
   // False without a leader, too, unless the group is closed.
   bool is_caught_up() const { return *caught_up_epoch_ == epoch_; }
-  // Clients should use other nodes: Status::catching_up. `behind_site`: ReadLease::is_behind_site().
-  bool should_divert_clients(bool behind_site, SteadyTime now) const;
+  // Clients should use other nodes: Status::catching_up. `is_behind_site_peers`: ReadLease::is_behind_site_peers().
+  bool should_divert_clients(bool is_behind_site_peers, SteadyTime now) const;
 
  private:
   void request_read_index(SteadyTime now);
 
-  RequestRouter& requests_;
+  RequestRouter& router_;
   const std::chrono::milliseconds election_timeout_;
   std::uint64_t epoch_ = 1;  // a new number after each interruption
   // The newest contact after which the node has caught up. The log answers on any thread, also after this was
@@ -46,7 +46,7 @@ class CatchUpTracker {
   SteadyTime retry_at_{};
   SteadyTime last_contact_{};                 // the last message of a leader, or the last check of a node that leads
   std::optional<SteadyTime> updated_at_;  // the last check with a log; a new node has nothing to serve
-  SteadyTime::duration search_time_{};    // for how long the node has looked for a leader
+  SteadyTime::duration leader_search_duration_{};    // for how long the node has looked for a leader
   std::optional<SteadyTime> leader_found_at_;    // when the current contact began
   bool had_clients_ = false;
   bool is_observer_ = false;  // at the last check

@@ -33,7 +33,7 @@ class CatchUpTest : public ClusterTest {
 };
 
 TEST_F(CatchUpTest, ReturningNodeIsStaleUntilItHasWhatItMissed) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber back = find_follower();
   stop(back);
@@ -52,7 +52,7 @@ TEST_F(CatchUpTest, ReturningNodeIsStaleUntilItHasWhatItMissed) {
 }
 
 TEST_F(CatchUpTest, ReturningNodeThatAppliesSlowlyDoesNotServeAsIfThereWereNoLeader) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber back = find_follower();
   stop(back);
@@ -76,7 +76,7 @@ TEST_F(CatchUpTest, ReturningNodeThatAppliesSlowlyDoesNotServeAsIfThereWereNoLea
 }
 
 TEST_F(CatchUpTest, NodeWithoutALeaderServesAfterAWhile) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   ASSERT_TRUE(propose_async(log(wait_for_leader()), "old").get());
   const NodeNumber back = find_follower();
@@ -91,7 +91,7 @@ TEST_F(CatchUpTest, NodeWithoutALeaderServesAfterAWhile) {
 }
 
 TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   ASSERT_TRUE(propose_async(log(wait_for_leader()), "old").get());
   for (auto& [id, node] : nodes)
@@ -111,14 +111,14 @@ TEST_F(CatchUpTest, NodeThatReachesAMajorityIsNotReadyWithoutALeader) {
     ASSERT_TRUE(eventually(is_connected));
     if (log(1).status().catching_up) break;
     stop(1);
-    ASSERT_LT(nodes[1].options.election_timeout *= 2, kTimeout);
+    ASSERT_LT(nodes[1].options.election_timeout *= 2, kRequestTimeout);
   }
   std::this_thread::sleep_for(6 * nodes[1].options.election_timeout);  // longer than it looks for a leader
   EXPECT_TRUE(log(1).status().catching_up || !is_connected());
 }
 
 TEST_F(CatchUpTest, SingleNodeNeverWaits) {
-  prepare_cluster(1);
+  configure_cluster(1);
   nodes[1].options.secret.clear();
   start_all();
   EXPECT_FALSE(log(1).status().catching_up);
@@ -141,7 +141,7 @@ class ShiftedClock final : public Clock {
 class ClockSkewTest : public ClusterTest {
  protected:
   ClockSkewTest() {
-    prepare_cluster(3);
+    configure_cluster(3);
     for (auto& [id, node] : nodes)
       node.options.clock = &clocks[id].synchronized;
   }

@@ -13,74 +13,74 @@ namespace cc::consensus {
 namespace {
 
 TEST_F(ClusterTest, NodeThatLostItsFolderJoinsAgain) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
-    node.options.snapshot_after_entries = 100;
+    node.options.snapshot_threshold_entries = 100;
   start_all();
   propose_many(log(wait_for_leader()), 0, 500);
   const NodeNumber lost = find_follower();
   stop(lost);
-  wipe(lost);
+  wipe_data(lost);
   start(lost);
-  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == Membership::voter && !log(lost).is_stale(); }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_stale(); }));
+  expect_replicas_converge();
 }
 
 // The other node has everything, but no majority: a group of two must recover from that without an operator.
 TEST_F(ClusterTest, OneOfTwoNodesThatLostItsFolderJoinsAgain) {
-  prepare_cluster(2);
+  configure_cluster(2);
   start_all();
   for (const bool is_leader : {false, true}) {
     propose_many(log(wait_for_leader()), 0, 50);
-    expect_agreement();
+    expect_replicas_converge();
     const NodeNumber lost = is_leader ? leader() : find_follower();
     stop(lost);
     EXPECT_TRUE(eventually([&] { return leader() == 0; })) << "one of two is no majority";
-    wipe(lost);
+    wipe_data(lost);
     start(lost);
-    EXPECT_TRUE(eventually([&] { return membership(lost, lost) == Membership::voter && !log(lost).is_stale(); }));
-    expect_agreement();
+    EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter && !log(lost).is_stale(); }));
+    expect_replicas_converge();
   }
 }
 
 TEST_F(ClusterTest, RejectsAReplacedFolderThatReturns) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 10);
-  expect_agreement();
+  expect_replicas_converge();
   const NodeNumber lost = find_follower();
   stop(lost);
   const Path old_directory = nodes[lost].options.directory, aside = temp_dir.path() / "aside";
   std::filesystem::rename(old_directory, aside);
-  wipe(lost);
+  wipe_data(lost);
   start(lost);
-  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == Membership::voter; }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter; }));
+  expect_replicas_converge();
   stop(lost);
-  wipe(lost);
+  wipe_data(lost);
   std::filesystem::rename(aside, old_directory);
   std::promise<std::string> rejected;
   std::atomic<bool> notified = false;
   LogCallbacks observer;
-  observer.on_rejected = [&](const Error& error) {
+  observer.on_rejected_by_peers = [&](const Error& error) {
     if (!notified.exchange(true)) rejected.set_value(error.message);
   };
   FakeStateMachine state_machine(temp_dir.path() / "old.state");
   auto again = Log::open(nodes[lost].options, state_machine, observer);
   ASSERT_TRUE(again);
   auto reason = rejected.get_future();
-  ASSERT_EQ(reason.wait_for(kTimeout), std::future_status::ready);
+  ASSERT_EQ(reason.wait_for(kRequestTimeout), std::future_status::ready);
   EXPECT_THAT(reason.get(), HasReason("node_replaced_in_cluster"));
 }
 
 // The node has its old member id, but has lost what it had acknowledged.
 TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
-  prepare_cluster(3);
+  configure_cluster(3);
   FakeStateMachine before;
   ASSERT_TRUE(before.apply(1, ""));  // has the checksum of a restored state
   ASSERT_TRUE(before.commit());
   const auto restore = [&](NodeNumber id) {
-    wipe(id);
+    wipe_data(id);
     const Path snapshot = temp_dir.path() / "backup";
     ASSERT_TRUE((*before.begin_snapshot())->write(snapshot));
     const auto begun = Log::create_from_snapshot(nodes[id].options, snapshot, {.term = 1000, .index = 1});
@@ -89,7 +89,7 @@ TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
   for (const NodeNumber id : {1, 2, 3})
     restore(id);
   start_all();
-  expect_agreement();
+  expect_replicas_converge();
   const NodeNumber behind = find_follower();
   stop(behind);
   propose_many(log(wait_for_leader()), 0, 10);
@@ -100,7 +100,7 @@ TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
 
   std::promise<void> rejected;
   LogCallbacks observer;
-  observer.on_rejected = [&, notified = false](const Error& error) mutable {
+  observer.on_rejected_by_peers = [&, notified = false](const Error& error) mutable {
     if (std::exchange(notified, true)) return;
     EXPECT_THAT(error, HasReason("node_restored_alone"));
     rejected.set_value();
@@ -115,23 +115,23 @@ TEST_F(ClusterTest, NodeRestoredAloneHasNoVote) {
   EXPECT_FALSE(response.get_future().get());
 
   start(other);
-  ASSERT_EQ(rejected.get_future().wait_for(kTimeout), std::future_status::ready);
+  ASSERT_EQ(rejected.get_future().wait_for(kRequestTimeout), std::future_status::ready);
   restored->reset();
-  wipe(again);
+  wipe_data(again);
   start(again);
-  EXPECT_TRUE(eventually([&] { return membership(again, again) == Membership::voter; }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(again, again) == MemberType::voter; }));
+  expect_replicas_converge();
   EXPECT_TRUE(command_counts(behind).contains("command 9"));
 }
 
 // Another backup gives the node another member id than the first one, and a longer log than that of the group.
 TEST_F(ClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
-  prepare_cluster(3);
+  configure_cluster(3);
   const auto restore = [&](NodeNumber id, Index index) {
     FakeStateMachine state;
     ASSERT_TRUE(state.apply(index, ""));  // has the checksum of a restored state
     ASSERT_TRUE(state.commit());
-    wipe(id);
+    wipe_data(id);
     const Path snapshot = temp_dir.path() / "backup";
     ASSERT_TRUE((*state.begin_snapshot())->write(snapshot));
     const auto begun = Log::create_from_snapshot(nodes[id].options, snapshot, {.term = index, .index = index});
@@ -140,14 +140,14 @@ TEST_F(ClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
   for (const NodeNumber id : {1, 2, 3})
     restore(id, 1000);
   start_all();
-  expect_agreement();
+  expect_replicas_converge();
   const NodeNumber again = find_follower();
   stop(again);
   restore(again, 1'000'000);
 
   std::promise<void> rejected;
   LogCallbacks observer;
-  observer.on_rejected = [&, notified = false](const Error& error) mutable {
+  observer.on_rejected_by_peers = [&, notified = false](const Error& error) mutable {
     if (std::exchange(notified, true)) return;
     EXPECT_THAT(error, HasReason("node_replaced_in_cluster"));
     rejected.set_value();
@@ -155,45 +155,45 @@ TEST_F(ClusterTest, NodeRestoredAloneFromAnotherBackupIsRejected) {
   FakeStateMachine state_machine(temp_dir.path() / "again.state");
   auto restored = Log::open(nodes[again].options, state_machine, observer);
   ASSERT_TRUE(restored);
-  ASSERT_EQ(rejected.get_future().wait_for(kTimeout), std::future_status::ready);
+  ASSERT_EQ(rejected.get_future().wait_for(kRequestTimeout), std::future_status::ready);
   restored->reset();
-  wipe(again);
+  wipe_data(again);
   start(again);
-  EXPECT_TRUE(eventually([&] { return membership(again, again) == Membership::voter; }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(again, again) == MemberType::voter; }));
+  expect_replicas_converge();
 }
 
 // It starts with its old settings, which name no other node.
 TEST_F(ClusterTest, FirstNodeOfAGrownGroupJoinsAgain) {
-  prepare_cluster(1);
+  configure_cluster(1);
   start(1);
   propose_many(log(wait_for_leader()), 0, 10);
   for (const NodeNumber id : {2, 3}) {
     const std::string address = reserve_loopback_endpoint();
-    prepare_node(id, address).join = true;
+    configure_node(id, address).join_existing = true;
     start(id);
-    ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node = id, .address = address}));
-    EXPECT_TRUE(eventually([&] { return membership(1, id) == Membership::voter; }));
+    ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = id, .address = address}));
+    EXPECT_TRUE(eventually([&] { return membership(1, id) == MemberType::voter; }));
   }
   stop(1);
-  wipe(1);
+  wipe_data(1);
   start(1);
-  EXPECT_TRUE(eventually([&] { return membership(1, 1) == Membership::voter; }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(1, 1) == MemberType::voter; }));
+  expect_replicas_converge();
 }
 
 // An uncommitted change that needs the vote of the lost folder, and so can never be committed as it was proposed.
 TEST_F(ClusterTest, OneOfTwoNodesContinuesAloneAlsoDuringAMembershipChange) {
-  prepare_cluster(2);
+  configure_cluster(2);
   start_all();
   propose_many(log(wait_for_leader()), 0, 10);
   const NodeNumber leader_id = wait_for_leader();
   const NodeNumber lost = find_follower();
   const Index last = log(leader_id).status().last_index;
   stop(lost);
-  EXPECT_FALSE(change_membership(leader_id, {.kind = MembershipChange::Kind::remove, .node = lost}, milliseconds(500)));
+  EXPECT_FALSE(change_membership(leader_id, {.kind = MembershipChange::Kind::remove, .node_id = lost}, milliseconds(500)));
   EXPECT_GT(log(leader_id).status().last_index, last) << "it is in the log";
-  wipe(lost);
+  wipe_data(lost);
   start(lost);
   EXPECT_TRUE(eventually([&] { return leader() == leader_id; }));
   EXPECT_TRUE(propose_until_accepted(log(leader_id), "alone"));  // it opens its log again, and rejects commands meanwhile
@@ -201,16 +201,16 @@ TEST_F(ClusterTest, OneOfTwoNodesContinuesAloneAlsoDuringAMembershipChange) {
 
 // The node has never had the first segment of the log.
 TEST_F(ClusterTest, NodeThatJoinedAgainMayFailImmediately) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 10);
   const NodeNumber lost = find_follower();
   stop(lost);
-  wipe(lost);
+  wipe_data(lost);
   start(lost);
   // No writes from here on: the copy must have everything that was acknowledged.
-  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == Membership::voter; }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter; }));
+  expect_replicas_converge();
   nodes[lost].options.directory = [&] {  // the files after a crash at this moment
     const Path image = temp_dir.path() / "image";
     std::filesystem::copy(nodes[lost].options.directory, image, std::filesystem::copy_options::recursive);
@@ -219,18 +219,18 @@ TEST_F(ClusterTest, NodeThatJoinedAgainMayFailImmediately) {
   stop(lost);
   std::filesystem::remove(temp_dir.path() / fmt::format("{}.state", lost));
   start(lost);
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 // It has received only the first entry, the list of initial members, by which it could lead alone.
 TEST_F(ClusterTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
-  Options& options = prepare_node(1, reserve_loopback_endpoint());
-  options.join = true;
+  Options& options = configure_node(1, reserve_loopback_endpoint());
+  options.join_existing = true;
   {
     const auto fresh = LogDirectory::open(options.directory, options.node_id);
     ASSERT_TRUE(fresh && fresh->recover());
     OfflineStorage storage(*fresh);
-    const Member itself_once{.id = 1, .address = options.address, .node = 1};
+    const Member itself_once{.id = 1, .address = options.address, .node_id = 1};
     ASSERT_TRUE((*storage).bootstrap({.items = {itself_once}}));
   }
   start(1);
@@ -247,33 +247,33 @@ TEST_F(ClusterTest, NodeThatLostItsFolderDoesNotLeadWithOldMembers) {
 
 // The last remaining node must not rely on its vote: the entries that it had acknowledged may be on no other node.
 TEST_F(ClusterTest, NodeThatLostItsFolderHasNoVote) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 50);
   const NodeNumber leader_id = wait_for_leader();
   const NodeNumber lost = find_follower();
   stop(lost);
-  wipe(lost);
+  wipe_data(lost);
   stop(leader_id);
   start(lost);
   std::this_thread::sleep_for(milliseconds(1500));  // several elections; can only make the test pass wrongly
   EXPECT_EQ(leader(), 0);
   EXPECT_EQ(log(lost).status().last_index, 0u);
   start(leader_id);
-  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == Membership::voter; }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(lost, lost) == MemberType::voter; }));
+  expect_replicas_converge();
 }
 
 // The leader only has a snapshot from before this node was added.
 TEST_F(ClusterTest, NodeThatLostItsFolderFetchesASnapshotFromANewerLeader) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.trailing_entries = 1;
   start_all();
   propose_many(log(wait_for_leader()), 0, 100);
   const std::string address = reserve_loopback_endpoint();
-  Options& fourth = prepare_node(4, address);
-  fourth.join = true;
+  Options& fourth = configure_node(4, address);
+  fourth.join_existing = true;
   fourth.trailing_entries = 1;
   for (const NodeNumber id : {1, 2, 3}) {
     EXPECT_TRUE(eventually([&] {  // it may have nothing yet, or be at another entry
@@ -282,16 +282,16 @@ TEST_F(ClusterTest, NodeThatLostItsFolderFetchesASnapshotFromANewerLeader) {
     }));
   }
   start(4);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node = 4, .address = address}));
-  EXPECT_TRUE(eventually([&] { return membership(1, 4) == Membership::voter; }));
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 4, .address = address}));
+  EXPECT_TRUE(eventually([&] { return membership(1, 4) == MemberType::voter; }));
   EXPECT_TRUE(eventually([&] {  // on a busy machine the transfer may take too long
-    return leader() == 4 || (change_membership(1, {.kind = MembershipChange::Kind::transfer_leadership, .node = 4}) && leader() == 4);
+    return leader() == 4 || (change_membership(1, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = 4}) && leader() == 4);
   }));
   stop(1);
-  wipe(1);
+  wipe_data(1);
   start(1);
-  EXPECT_TRUE(eventually([&] { return membership(1, 1) == Membership::voter && !log(1).is_stale(); }));
-  expect_agreement();
+  EXPECT_TRUE(eventually([&] { return membership(1, 1) == MemberType::voter && !log(1).is_stale(); }));
+  expect_replicas_converge();
   EXPECT_GE(nodes[1].state_machine->restore_count, 1);
 }
 

@@ -29,14 +29,14 @@ class ClusterTest : public LogFixture {
   };
 
   // Prepares nodes that will form a group.
-  void prepare_cluster(NodeNumber count) {
+  void configure_cluster(NodeNumber count) {
     std::vector<Peer> peers;
     for (NodeNumber id = 1; id <= count; ++id)
       peers.push_back({.id = id, .address = reserve_loopback_endpoint()});
     for (const Peer& peer : peers)
-      prepare_node(std::stoi(peer.id.text()), peer.address).peers = peers;
+      configure_node(std::stoi(peer.id.text()), peer.address).peers = peers;
   }
-  Options& prepare_node(NodeNumber id, const std::string& address) {
+  Options& configure_node(NodeNumber id, const std::string& address) {
     Options& options = nodes[id].options;
     options.directory = temp_dir.path() / std::to_string(id);
     options.node_id = id;
@@ -59,7 +59,7 @@ class ClusterTest : public LogFixture {
       if (!node.log) start(id);
   }
   void stop(NodeNumber id) { nodes[id].log.reset(); }
-  void wipe(NodeNumber id) {
+  void wipe_data(NodeNumber id) {
     std::filesystem::remove_all(nodes[id].options.directory);
     std::filesystem::remove(temp_dir.path() / fmt::format("{}.state", id));
   }
@@ -82,20 +82,20 @@ class ClusterTest : public LogFixture {
     return 0;
   }
 
-  Result<> read_barrier(NodeNumber id, milliseconds timeout = kTimeout) {
+  Result<> read_barrier(NodeNumber id, milliseconds timeout = kRequestTimeout) {
     std::promise<Result<>> done;
     log(id).read_barrier(timeout, [&](Result<> result) { done.set_value(std::move(result)); });
     return done.get_future().get();
   }
-  Result<> change_membership(NodeNumber id, MembershipChange request, milliseconds timeout = kTimeout) {
+  Result<> change_membership(NodeNumber id, MembershipChange request, milliseconds timeout = kRequestTimeout) {
     std::promise<Result<>> done;
     log(id).change_membership(std::move(request), timeout, [&](Result<> result) { done.set_value(std::move(result)); });
     return done.get_future().get();
   }
-  Membership membership(NodeNumber seen_by, NodeNumber member) {
+  MemberType membership(NodeNumber seen_by, NodeNumber member) {
     for (const auto& server : log(seen_by).status().members)
-      if (server.id == member) return server.membership;
-    return Membership::observer;
+      if (server.id == member) return server.type;
+    return MemberType::observer;
   }
 
   // All applied commands; a command that was proposed again may be there more than once.
@@ -106,7 +106,7 @@ class ClusterTest : public LogFixture {
     return counts;
   }
   // All running nodes have applied the same.
-  void expect_agreement() {
+  void expect_replicas_converge() {
     const NodeNumber leader_id = wait_for_leader();
     ASSERT_TRUE(propose_async(log(leader_id), "the end " + std::to_string(++marker_count)).get());
     for (auto& [id, node] : nodes) {

@@ -13,35 +13,35 @@ namespace {
 using testing::HasSubstr;
 
 TEST_F(ClusterTest, AddsAndRemovesMembers) {
-  prepare_cluster(1);
+  configure_cluster(1);
   start(1);
   propose_many(log(1), 0, 100);
   for (const NodeNumber id : {2, 3}) {
     const std::string address = reserve_loopback_endpoint();
-    prepare_node(id, address).join = true;
+    configure_node(id, address).join_existing = true;
     start(id);
-    ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node = id, .address = address}));
-    EXPECT_TRUE(eventually([&] { return membership(1, id) == Membership::voter; }));
+    ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = id, .address = address}));
+    EXPECT_TRUE(eventually([&] { return membership(1, id) == MemberType::voter; }));
   }
-  expect_agreement();
-  EXPECT_EQ(change_membership(2, {.kind = MembershipChange::Kind::add_voter, .node = 3, .address = "127.0.0.1:1"}).error().code,
+  expect_replicas_converge();
+  EXPECT_EQ(change_membership(2, {.kind = MembershipChange::Kind::add_voter, .node_id = 3, .address = "127.0.0.1:1"}).error().code,
             Code::already_exists)
       << "asked of any node";
 
-  ASSERT_TRUE(change_membership(3, {.kind = MembershipChange::Kind::demote, .node = 2}));
-  EXPECT_EQ(membership(wait_for_leader(), 2), Membership::observer);
+  ASSERT_TRUE(change_membership(3, {.kind = MembershipChange::Kind::demote, .node_id = 2}));
+  EXPECT_EQ(membership(wait_for_leader(), 2), MemberType::observer);
   propose_many(log(2), 100, 10);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::promote, .node = 2}));
-  EXPECT_TRUE(eventually([&] { return membership(1, 2) == Membership::voter; }));
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::promote, .node_id = 2}));
+  EXPECT_TRUE(eventually([&] { return membership(1, 2) == MemberType::voter; }));
 
-  ASSERT_TRUE(change_membership(2, {.kind = MembershipChange::Kind::remove, .node = 3}));
+  ASSERT_TRUE(change_membership(2, {.kind = MembershipChange::Kind::remove, .node_id = 3}));
   stop(3);
-  expect_agreement();
+  expect_replicas_converge();
   EXPECT_EQ(log(1).status().members.size(), 2u);
 }
 
 TEST_F(ClusterTest, SingleNodeKeepsFewEntriesInMemoryAndCanStillBeJoined) {
-  prepare_cluster(1);
+  configure_cluster(1);
   start(1);
   for (const char letter : {'a', 'b', 'c'})
     ASSERT_TRUE(propose_async(log(1), std::string(1u << 20, letter)).get());
@@ -49,23 +49,23 @@ TEST_F(ClusterTest, SingleNodeKeepsFewEntriesInMemoryAndCanStillBeJoined) {
   EXPECT_EQ(log(1).status().snapshots_taken, 0u);
 
   const std::string address = reserve_loopback_endpoint();
-  prepare_node(2, address).join = true;
+  configure_node(2, address).join_existing = true;
   start(2);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node = 2, .address = address}));
-  EXPECT_TRUE(eventually([&] { return membership(1, 2) == Membership::voter; }));
-  expect_agreement();
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = address}));
+  EXPECT_TRUE(eventually([&] { return membership(1, 2) == MemberType::voter; }));
+  expect_replicas_converge();
 }
 
 TEST_F(ClusterTest, VotersWaitForAnObserverOnlyIfBothNameTheSameSite) {
   constexpr Index kWaitsForNobody = std::numeric_limits<Index>::max();
-  prepare_cluster(1);
+  configure_cluster(1);
   start(1);
-  prepare_node(2, reserve_loopback_endpoint()).join = true;
+  configure_node(2, reserve_loopback_endpoint()).join_existing = true;
   start(2);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node = 2, .address = nodes[2].options.address}));
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = nodes[2].options.address}));
   // The observer is current only after the two have exchanged reports.
   ASSERT_TRUE(eventually([&] { return log(2).status().members.size() == 2 && !log(2).is_stale(); }));
-  expect_agreement();
+  expect_replicas_converge();
   EXPECT_EQ(log(1).propagated_index(), kWaitsForNobody);
 
   for (const NodeNumber id : {1, 2}) {
@@ -77,28 +77,28 @@ TEST_F(ClusterTest, VotersWaitForAnObserverOnlyIfBothNameTheSameSite) {
 }
 
 TEST_F(ClusterTest, FollowerRemovesTheLeader) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   wait_for_leader();
-  expect_agreement();
+  expect_replicas_converge();
   const NodeNumber gone = leader();
   const NodeNumber other = gone % 3 + 1;
-  const auto done = change_membership(other, {.kind = MembershipChange::Kind::remove, .node = gone});
+  const auto done = change_membership(other, {.kind = MembershipChange::Kind::remove, .node_id = gone});
   // The other nodes close the connection before the response arrives: then this node does not know the outcome.
   if (!done) EXPECT_EQ(done.error().code, Code::timeout) << done.error().message;
   EXPECT_TRUE(eventually([&] { return log(other).status().members.size() == 2; }));
   stop(gone);
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 // It has the list of members without itself.
 TEST_F(ClusterTest, RemovedNodeDoesNotTakeItselfForTheOnlyMember) {
-  prepare_cluster(2);
+  configure_cluster(2);
   for (auto& [id, node] : nodes)
     node.options.election_timeout = milliseconds(1500);  // prevents elections during the test
   start_all();
   const NodeNumber stays = wait_for_leader(), gone = 3 - stays;
-  const auto done = change_membership(stays, {.kind = MembershipChange::Kind::remove, .node = gone});
+  const auto done = change_membership(stays, {.kind = MembershipChange::Kind::remove, .node_id = gone});
   ASSERT_TRUE(done) << done.error().message;
   EXPECT_TRUE(eventually([&] { return log(stays).is_single_node(); }));
   EXPECT_TRUE(eventually([&] { return log(gone).status().members.size() == 1; }));
@@ -109,25 +109,25 @@ TEST_F(ClusterTest, RemovedNodeDoesNotTakeItselfForTheOnlyMember) {
 class LeadershipTransfer : public ClusterTest {
  protected:
   LeadershipTransfer() {
-    prepare_cluster(3);
+    configure_cluster(3);
     for (auto& [id, node] : nodes)
       node.options.election_timeout = milliseconds(1500);
     start_all();
     wait_for_leader();
-    expect_agreement();
+    expect_replicas_converge();
   }
   // Asks one node to transfer leadership to `to` (0: any other), and expects that this happens once and is visible
   // there immediately.
   void transfer_leadership(NodeNumber via, NodeNumber to) {
     const Status before = log(via).status();
-    const auto done = change_membership(via, {.kind = MembershipChange::Kind::transfer_leadership, .node = to});
+    const auto done = change_membership(via, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = to});
     const Status after = log(via).status();
     ASSERT_TRUE(done) << done.error().message;
     EXPECT_EQ(after.term, before.term + 1);
     EXPECT_NE(after.leader_id, 0);
     EXPECT_NE(after.leader_id, before.leader_id);
     if (to != 0) EXPECT_EQ(after.leader_id, to);
-    expect_agreement();
+    expect_replicas_converge();
     EXPECT_EQ(log(via).status().term, before.term + 1);
   }
   NodeNumber bystander(NodeNumber first, NodeNumber second) { return 6 - first - second; }
@@ -151,12 +151,12 @@ TEST_F(LeadershipTransfer, IsRequestedFromAnotherFollower) {
 
 TEST_F(LeadershipTransfer, ToTheCurrentLeaderDoesNothing) {
   const Status before = log(1).status();
-  ASSERT_TRUE(change_membership(find_follower(), {.kind = MembershipChange::Kind::transfer_leadership, .node = leader()}));
+  ASSERT_TRUE(change_membership(find_follower(), {.kind = MembershipChange::Kind::transfer_leadership, .node_id = leader()}));
   EXPECT_EQ(log(1).status().term, before.term);
 }
 
 TEST_F(ClusterTest, OnlyVoterCannotTransferLeadership) {
-  prepare_node(1, reserve_loopback_endpoint());
+  configure_node(1, reserve_loopback_endpoint());
   start(1);
   const auto rejected = change_membership(1, {.kind = MembershipChange::Kind::transfer_leadership});
   ASSERT_FALSE(rejected);
@@ -165,17 +165,17 @@ TEST_F(ClusterTest, OnlyVoterCannotTransferLeadership) {
 }
 
 TEST_F(ClusterTest, StepDownOfAFollowerSucceeds) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber follower = find_follower();
   ASSERT_TRUE(change_membership(follower, {.kind = MembershipChange::Kind::step_down}));
   const auto done = change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::step_down});
   EXPECT_TRUE(done) << done.error().message;
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 TEST_F(ClusterTest, FindsAMovedNode) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber moved = find_follower();
   stop(moved);
@@ -188,28 +188,28 @@ TEST_F(ClusterTest, FindsAMovedNode) {
   for (NodeNumber id = 1; id <= 3; ++id)
     EXPECT_TRUE(eventually([&] { return is_known(id); })) << "node " << id;
   propose_many(log(moved), 0, 10);
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 TEST_F(ClusterTest, SingleNodeMovesAndOthersAreAdded) {
-  prepare_node(1, "127.0.0.1:7848").secret.clear();
+  configure_node(1, "127.0.0.1:7848").secret.clear();
   start(1);
   ASSERT_TRUE(propose_async(log(1), "alone").get());
   stop(1);
-  prepare_node(1, reserve_loopback_endpoint());
+  configure_node(1, reserve_loopback_endpoint());
   start(1);
-  Options& second = prepare_node(2, reserve_loopback_endpoint());
-  second.join = true;
+  Options& second = configure_node(2, reserve_loopback_endpoint());
+  second.join_existing = true;
   start(2);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node = 2, .address = second.address}));
-  EXPECT_TRUE(eventually([&] { return membership(1, 2) == Membership::voter; }));
-  expect_agreement();
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_voter, .node_id = 2, .address = second.address}));
+  EXPECT_TRUE(eventually([&] { return membership(1, 2) == MemberType::voter; }));
+  expect_replicas_converge();
 }
 
 TEST_F(ClusterTest, OnlyVoterStartsWithoutTheOthers) {
-  prepare_node(1, reserve_loopback_endpoint());
+  configure_node(1, reserve_loopback_endpoint());
   start(1);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node = 2, .address = "127.0.0.1:1"}));
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = "127.0.0.1:1"}));
   ASSERT_TRUE(propose_async(log(1), "before").get());
   ASSERT_TRUE(log(1).flush());
   stop(1);
@@ -220,10 +220,10 @@ TEST_F(ClusterTest, OnlyVoterStartsWithoutTheOthers) {
 }
 
 TEST_F(ClusterTest, RejectsANodeOfAGroupWithoutASecret) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   wait_for_leader();
-  expect_agreement();
+  expect_replicas_converge();
   stop(2);
   Options options = nodes[2].options;
   options.secret.clear();

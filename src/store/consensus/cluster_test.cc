@@ -16,7 +16,7 @@ using testing::AllOf;
 using testing::HasSubstr;
 
 TEST_F(ClusterTest, FormAutomatically) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start(2);
   EXPECT_EQ(log(2).status().role, Role::follower);
   EXPECT_TRUE(log(2).is_stale());
@@ -27,7 +27,7 @@ TEST_F(ClusterTest, FormAutomatically) {
   EXPECT_THAT(log(2).status().wait_reason, HasSubstr("node 1 at"));
   start(1);
   wait_for_leader();
-  expect_agreement();
+  expect_replicas_converge();
   for (NodeNumber id = 1; id <= 3; ++id) {
     EXPECT_EQ(log(id).status().members.size(), 3u);
     EXPECT_TRUE(eventually([&] { return !log(id).is_stale(); }));
@@ -36,7 +36,7 @@ TEST_F(ClusterTest, FormAutomatically) {
 }
 
 TEST_F(ClusterTest, EachNodeAcceptsACommandAndAnswersAfterApplyingIt) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   for (int i = 0; i < 30; ++i) {
     const NodeNumber id = i % 3 + 1;
@@ -47,7 +47,7 @@ TEST_F(ClusterTest, EachNodeAcceptsACommandAndAnswersAfterApplyingIt) {
     ASSERT_TRUE(log(id).flush());
     EXPECT_TRUE(command_counts(id).contains(command));
   }
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 // The I/O threads of one node get their batches late.
@@ -75,7 +75,7 @@ class LateIoThreadsTest : public ClusterTest {
 };
 
 TEST_F(LateIoThreadsTest, FollowerDoesNotWaitForThoseOfTheLeader) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all_with_late_threads();
   const NodeNumber leader_id = wait_for_leader(), requester = find_follower();
   late = leader_id;
@@ -87,7 +87,7 @@ TEST_F(LateIoThreadsTest, FollowerDoesNotWaitForThoseOfTheLeader) {
 }
 
 TEST_F(ClusterTest, KeepsCommandsAfterTheLeaderFails) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber first = wait_for_leader();
   const NodeNumber other = find_follower();
@@ -102,7 +102,7 @@ TEST_F(ClusterTest, KeepsCommandsAfterTheLeaderFails) {
     EXPECT_TRUE(result) << result.error().message;
   }
   start(first);
-  expect_agreement();
+  expect_replicas_converge();
   const auto all = command_counts(first);
   for (int i = 0; i < 400; ++i)
     EXPECT_TRUE(all.contains("command " + std::to_string(i))) << i;
@@ -111,7 +111,7 @@ TEST_F(ClusterTest, KeepsCommandsAfterTheLeaderFails) {
 // The two remaining nodes would wait for ten minutes. The first check only ensures that there is a leader at the
 // beginning.
 TEST_F(ClusterTest, ElectsTheNextLeaderWithoutTheElectionTimeout) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.election_timeout = id == 1 ? std::chrono::seconds(3) : std::chrono::minutes(10);
   start_all();
@@ -126,7 +126,7 @@ TEST_F(ClusterTest, ElectsTheNextLeaderWithoutTheElectionTimeout) {
 }
 
 TEST_F(ClusterTest, BarrierOnAnyNodeIncludesAcknowledgedCommandsOfOthers) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   for (int i = 0; i < 50; ++i) {
     const NodeNumber writes = i % 3 + 1;
@@ -140,7 +140,7 @@ TEST_F(ClusterTest, BarrierOnAnyNodeIncludesAcknowledgedCommandsOfOthers) {
 }
 
 TEST_F(ClusterTest, AcceptsNothingWithoutAMajorityAndReadsAreStale) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber last = wait_for_leader();
   propose_many(log(last), 0, 10);
@@ -153,30 +153,30 @@ TEST_F(ClusterTest, AcceptsNothingWithoutAMajorityAndReadsAreStale) {
   EXPECT_EQ(responded.get_future().get().error().code, Code::unavailable);
   EXPECT_EQ(nodes[last].state_machine->commands().size(), 10u) << "what it has it still serves";
   start_all();
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 TEST_F(ClusterTest, NodeCatchesUpFromTheLog) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   const NodeNumber away = find_follower();
   propose_many(log(away), 0, 10);
   stop(away);
   propose_many(log(wait_for_leader()), 10, 500);
   start(away);
-  expect_agreement();
+  expect_replicas_converge();
   EXPECT_EQ(nodes[away].state_machine->restore_count, 0);
 }
 
 // The leader can only respond after a commit, and identifies the node by its name only.
 TEST_F(ClusterTest, RestartedNodeIgnoresRepliesToItsPreviousProcess) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.election_timeout = milliseconds(2000);  // as long as it leads without a majority
   start_all();
   const NodeNumber leader_id = wait_for_leader(), requester = find_follower(), other = 6 - leader_id - requester;
-  ASSERT_TRUE(change_membership(leader_id, {.kind = MembershipChange::Kind::demote, .node = requester}));
-  EXPECT_TRUE(eventually([&] { return membership(requester, requester) == Membership::observer; }));
+  ASSERT_TRUE(change_membership(leader_id, {.kind = MembershipChange::Kind::demote, .node_id = requester}));
+  EXPECT_TRUE(eventually([&] { return membership(requester, requester) == MemberType::observer; }));
   stop(other);
   const auto in_the_log = [&](Index index) {
     return eventually([&] { return log(leader_id).status().last_index >= index || leader() != leader_id; });
@@ -196,28 +196,28 @@ TEST_F(ClusterTest, RestartedNodeIgnoresRepliesToItsPreviousProcess) {
 
 // More than the network can hold for a node would be lost, and their clients would only get a timeout.
 TEST_F(ClusterTest, FewLargeCommandsAreOnTheWayToTheLeader) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.election_timeout = milliseconds(2000);  // as long as it leads without a majority
   start_all();
   const NodeNumber leader_id = wait_for_leader(), requester = find_follower(), other = 6 - leader_id - requester;
-  ASSERT_TRUE(change_membership(leader_id, {.kind = MembershipChange::Kind::demote, .node = requester}));
-  EXPECT_TRUE(eventually([&] { return membership(requester, requester) == Membership::observer; }));
+  ASSERT_TRUE(change_membership(leader_id, {.kind = MembershipChange::Kind::demote, .node_id = requester}));
+  EXPECT_TRUE(eventually([&] { return membership(requester, requester) == MemberType::observer; }));
   stop(other);
-  const std::uint64_t before = log(leader_id).status().proposals;
+  const std::uint64_t before = log(leader_id).status().proposal_count;
   std::vector<ResponseFuture> responses;
   for (int i = 0; i < 4; ++i)
     responses.push_back(propose_async(log(requester), std::string(4u << 20, 'x')));
-  EXPECT_TRUE(eventually([&] { return log(leader_id).status().proposals >= before + 2 || leader() != leader_id; }));
+  EXPECT_TRUE(eventually([&] { return log(leader_id).status().proposal_count >= before + 2 || leader() != leader_id; }));
   std::this_thread::sleep_for(milliseconds(200));  // can only make the test pass wrongly
-  EXPECT_LE(log(leader_id).status().proposals, before + 2);
+  EXPECT_LE(log(leader_id).status().proposal_count, before + 2);
   start(other);
   for (auto& response : responses)
     EXPECT_TRUE(response.get());
 }
 
 TEST_F(ClusterTest, RejectsChangesButNotReadsWhenAllDisksAreFull) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.min_free_bytes = std::uint64_t{1} << 60;
   start_all();
@@ -241,14 +241,14 @@ TEST_F(ClusterTest, RejectsChangesButNotReadsWhenAllDisksAreFull) {
 
 // Each request contains the whole command.
 TEST_F(ClusterTest, RefusedRequestsAreRepeatedAfterLongerPauses) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes)
     node.options.min_free_bytes = std::uint64_t{1} << 60;
   start_all();
   const auto refusals = [&] {
     std::uint64_t all = 0;
     for (auto& [id, node] : nodes)
-      all += node.log->status().proposals_failed;
+      all += node.log->status().failed_proposal_count;
     return all;
   };
   const std::uint64_t before = refusals();
@@ -259,7 +259,7 @@ TEST_F(ClusterTest, RefusedRequestsAreRepeatedAfterLongerPauses) {
 }
 
 TEST_F(ClusterTest, DoesNotFormWithDifferentPeers) {
-  prepare_cluster(2);
+  configure_cluster(2);
   nodes[2].options.peers.push_back({.id = 3, .address = "127.0.0.1:1"});
   start_all();
   std::this_thread::sleep_for(milliseconds(1000));  // can only make the test pass wrongly
@@ -269,7 +269,7 @@ TEST_F(ClusterTest, DoesNotFormWithDifferentPeers) {
 
 // Each leader without space asks the other nodes in turn, until one with space leads.
 TEST_F(ClusterTest, ElectsTheOnlyNodeWithDiskSpace) {
-  prepare_cluster(5);
+  configure_cluster(5);
   for (auto& [id, node] : nodes) {
     if (id != 3) node.options.min_free_bytes = std::uint64_t{1} << 60;
   }

@@ -41,8 +41,8 @@ class ClusterTrustTest : public ClusterTest {
  protected:
   void SetUp() override {
     ClusterTest::SetUp();
-    prepare_cluster(3);
-    prepare_node(4, reserve_loopback_endpoint()).join = true;
+    configure_cluster(3);
+    configure_node(4, reserve_loopback_endpoint()).join_existing = true;
     for (auto& [id, node] : nodes) {
       const std::string name = std::to_string(id);
       authority_.issue(name);
@@ -59,7 +59,7 @@ class ClusterTrustTest : public ClusterTest {
     for (auto& [id, node] : nodes) {
       EXPECT_TRUE(eventually([&] { return !node.log || read_barrier(id); })) << "node " << id;
     }
-    expect_agreement();
+    expect_replicas_converge();
   }
 
   // Replaces the observer by a program with its certificate, its secret and its data.
@@ -72,7 +72,7 @@ class ClusterTrustTest : public ClusterTest {
                                                               .tls_key_file = stolen.tls_key_file,
                                                               .tls_ca_file = stolen.tls_ca_file});
     attacker->info.member_id = LogDirectory::open(stolen.directory, 4).value().member_id();
-    attacker->info.versions = {};
+    attacker->info.command_versions = {};
     attacker->info.bootstrapped = true;
     attacker->start();
     (*attacker)->set_peers(nodes[1].options.peers);
@@ -82,7 +82,7 @@ class ClusterTrustTest : public ClusterTest {
   static MemberId member_id(TestNode& attacker, NodeNumber voter) {
     MemberId id = 0;
     EXPECT_TRUE(attacker.wait_until([&] {
-      const auto hello = std::ranges::find(attacker.hellos, NodeId(voter), &NodeInfo::node);
+      const auto hello = std::ranges::find(attacker.hellos, NodeId(voter), &NodeInfo::node_id);
       if (hello != attacker.hellos.end()) id = hello->member_id;
       return id != 0;
     }));
@@ -91,16 +91,16 @@ class ClusterTrustTest : public ClusterTest {
 
   // Sends the messages, and then a request for a vote. Returns the reply, which comes after the voter has read all.
   Result<std::string> attack(TestNode& attacker, NodeNumber voter, const std::vector<std::string>& messages) {
-    const LeaderRequest promotion{.kind = LeaderRequest::Kind::change,
+    const LeaderRequest promotion{.kind = LeaderRequest::Kind::change_membership,
                             .id = ++requests_,
-                            .timeout = kTimeout,
-                            .membership_change = {.kind = MembershipChange::Kind::promote, .node = 4}};
+                            .timeout = kRequestTimeout,
+                            .membership_change = {.kind = MembershipChange::Kind::promote, .node_id = 4}};
     std::optional<Result<std::string>> outcome;
     const auto has_reply = [&] {
       for (const std::string& bytes : std::exchange(attacker.messages[voter], {})) {
-        const DecodedMessage received = decode(bytes).value();
-        const auto* reply = std::get_if<consensus::LeaderReply>(&received.content);
-        if (reply != nullptr && reply->id == promotion.id) outcome = reply->outcome;
+        const DecodedMessage received = decode_message(bytes).value();
+        const auto* reply = std::get_if<consensus::LeaderResponse>(&received.content);
+        if (reply != nullptr && reply->id == promotion.id) outcome = reply->result;
       }
       return outcome.has_value();
     };
@@ -127,7 +127,7 @@ TEST_F(ClusterTrustTest, ObserverCannotActAsAVoter) {
   const MemberId own = attacker->info.member_id;
   for (NodeNumber voter = 1; voter <= 3; ++voter) {
     const MemberId to = member_id(*attacker, voter), other = member_id(*attacker, voter % 3 + 1);
-    std::vector<std::string> messages{encode(VoterList{.index = 1'000'000, .nodes = {4}})};
+    std::vector<std::string> messages{encode(VoterList{.members_index = 1'000'000, .nodes = {4}})};
     for (const RaftType type : {kPropose, kAppend, kAppendResponse, kRequestVote, kSnapshot, kHeartbeat,
                                 kHeartbeatResponse, kTransferLeader, kTimeoutNow, kReadIndex}) {
       for (const MemberId from : {own, other}) {
@@ -139,10 +139,10 @@ TEST_F(ClusterTrustTest, ObserverCannotActAsAVoter) {
     ASSERT_FALSE(promoted);
     EXPECT_EQ(promoted.error().code, Code::permission_denied);
   }
-  expect_agreement();
+  expect_replicas_converge();
   for (NodeNumber voter = 1; voter <= 3; ++voter) {
     EXPECT_LT(log(voter).status().term, kHighTerm);
-    EXPECT_EQ(membership(voter, 4), Membership::observer);
+    EXPECT_EQ(membership(voter, 4), MemberType::observer);
   }
 }
 
@@ -153,7 +153,7 @@ TEST_F(ClusterTrustTest, ObserverCannotTakeTheMemberIdOfAVoter) {
   claimed.bootstrapped = false;  // as after the loss of its data folder
   (*attacker)->set_local_info(claimed);
   EXPECT_THAT(attacker->wait_for_rejection().second, HasReason("member_id_of_another_node"));
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 TEST_F(ClusterTrustTest, CertificateForbidsAVoteAlsoAfterARefusedHello) {
@@ -171,7 +171,7 @@ TEST_F(ClusterTrustTest, CertificateForbidsAVoteAlsoAfterARefusedHello) {
       return std::ranges::any_of(attacker->rejections, [&](const auto& rejection) { return rejection.first.id == voter.id; });
     });
   }));
-  const auto promoted = change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::promote, .node = 4});
+  const auto promoted = change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::promote, .node_id = 4});
   ASSERT_FALSE(promoted);
   EXPECT_THAT(promoted.error().message, testing::HasSubstr("OU=observer"));
 }
@@ -184,7 +184,7 @@ TEST_F(ClusterTrustTest, ObserverCannotMakeAVoterDiscardItsState) {
   expect_all_to_follow();
   const auto attacker = take_the_observer();
   const IndexedHash forged{.index = nodes[1].state_machine->commands().back().first, .hash = 12345};
-  EXPECT_FALSE(attack(*attacker, 1, {encode(HashReport{.applied = forged, .confirmed = forged})}));
+  EXPECT_FALSE(attack(*attacker, 1, {encode(StateHashReport{.applied = forged, .confirmed = forged})}));
   EXPECT_TRUE(eventually([&] { return !log(1).status().diverged_members.empty(); }));
   stop(1);
   EXPECT_FALSE(outvoted);
@@ -198,12 +198,12 @@ TEST_F(ClusterTrustTest, ObserverForwardsCommands) {
 TEST_F(ClusterTrustTest, VoterFollowsALeaderThatWasPromotedWhileItWasAway) {
   const NodeNumber away = find_follower();
   stop(away);
-  ASSERT_TRUE(change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::promote, .node = 4}));
-  ASSERT_TRUE(eventually([&] { return membership(4, 4) == Membership::voter; }));
-  ASSERT_TRUE(eventually([&] { return change_membership(4, {.kind = MembershipChange::Kind::transfer_leadership, .node = 4}) || leader() == 4; }));
+  ASSERT_TRUE(change_membership(wait_for_leader(), {.kind = MembershipChange::Kind::promote, .node_id = 4}));
+  ASSERT_TRUE(eventually([&] { return membership(4, 4) == MemberType::voter; }));
+  ASSERT_TRUE(eventually([&] { return change_membership(4, {.kind = MembershipChange::Kind::transfer_leadership, .node_id = 4}) || leader() == 4; }));
   start(away);
   expect_all_to_follow();
-  EXPECT_EQ(membership(away, 4), Membership::voter);
+  EXPECT_EQ(membership(away, 4), MemberType::voter);
 }
 
 }  // namespace

@@ -74,14 +74,14 @@ CommitPipeline::CommitPipeline(const Clock& clock, LatencyMonitor& latency_monit
       state_machine_(state_machine),
       proposals_(proposals),
       callbacks_(callbacks),
-      deliveries_(std::make_shared<DeliveryTracker>()) {}
+      delivery_tracker_(std::make_shared<DeliveryTracker>()) {}
 
 // --- proposals in flight ---
 
 void CommitPipeline::track_in_flight(std::vector<Proposal> batch, Index first_index) {
   CHECK(in_flight_.empty() || in_flight_.back().first < first_index, in_flight_.back().first, first_index);
   for (Proposal& proposal : batch) {
-    proposal.in_doubt = true;
+    proposal.outcome_unknown = true;
     in_flight_.emplace_back(first_index++, std::move(proposal));
   }
 }
@@ -98,26 +98,26 @@ std::vector<Proposal> CommitPipeline::reclaim_in_flight(const Error& error) {
 // --- committed entries ---
 
 void CommitPipeline::reset() {
-  recovered_ = state_machine_.last_applied();
-  log_matches_ = recovered_.index == 0;
-  hash_checker_.reset({.index = recovered_.index, .hash = state_machine_.running_hash()});
-  applied_ = processed_index_ = recovered_.index;
-  last_delivery_ = 0;
-  flushed_.store(applied_, std::memory_order_release);
+  recovered_position_ = state_machine_.last_applied();
+  log_matches_ = recovered_position_.index == 0;
+  hash_checker_.reset({.index = recovered_position_.index, .hash = state_machine_.running_hash()});
+  applied_index_ = processed_index_ = recovered_position_.index;
+  last_delivery_index_ = 0;
+  flushed_index_.store(applied_index_, std::memory_order_release);
 }
 
 std::unexpected<Error> CommitPipeline::log_mismatch_error(const LocalizedMessage& location, Index index) const {
   return fail(errors::StateOfAnotherLog{
-      .applied = recovered_.index,
-      .place = index == recovered_.index ? location : LocalizedMessage(errors::RaftPlaceLog{}),
+      .applied = recovered_position_.index,
+      .place = index == recovered_position_.index ? location : LocalizedMessage(errors::RaftPlaceLog{}),
       .folder = directory_.string(),
-      .found = index == recovered_.index ? LocalizedMessage(errors::RaftAnotherCommand{}) : LocalizedMessage(errors::RaftNoCommand{})});
+      .found = index == recovered_position_.index ? LocalizedMessage(errors::RaftAnotherCommand{}) : LocalizedMessage(errors::RaftNoCommand{})});
 }
 
 Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command) {
-  if (index < recovered_.index) return {};
-  if (index == recovered_.index) {
-    log_matches_ = crc32(command) == recovered_.crc;
+  if (index < recovered_position_.index) return {};
+  if (index == recovered_position_.index) {
+    log_matches_ = crc32(command) == recovered_position_.crc;
     if (!log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, index);
     return {};
   }
@@ -125,7 +125,7 @@ Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command
   if (!log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, index);
   // The commands before this one were acknowledged, and must not be rolled back with it again.
   if (index == failed_index_) TRYV(commit());
-  CommittedEntry& entry = committed_.emplace_back(index, std::string(command), std::nullopt);
+  CommittedEntry& entry = committed_entries_.emplace_back(index, std::string(command), std::nullopt);
   committed_bytes_ += command.size();
   // The index identifies the proposal: they are taken back when this node stops leading, before another leader's entry
   // at their place can be on its disk.
@@ -137,27 +137,27 @@ Result<> CommitPipeline::enqueue_committed(Index index, std::string_view command
 }
 
 bool CommitPipeline::is_full() const {
-  return committed_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted;
+  return committed_entries_.size() >= kMaxUncommitted || committed_bytes_ >= kMaxBytesUncommitted;
 }
 
 Result<> CommitPipeline::restore(const SnapshotReference& reference, bool verified) {
   TRYV(commit());
   const StateMachine::AppliedPosition current = state_machine_.last_applied();
-  if (current.index > reference.applied.index) return {};
-  if (current.index == reference.applied.index) {
-    log_matches_ = current.crc == reference.applied.crc;
+  if (current.index > reference.last_applied.index) return {};
+  if (current.index == reference.last_applied.index) {
+    log_matches_ = current.crc == reference.last_applied.crc;
     if (!log_matches_) return log_mismatch_error(errors::RaftPlaceSnapshot{}, current.index);
     return {};
   }
   const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
   if (!verified) TRYV(snapshots_.verify(snapshots_.file_path(reference), reference));
-  TRYV(track_failure(state_machine_.restore(snapshots_.file_path(reference))));
+  TRYV(record_if_failed(state_machine_.restore(snapshots_.file_path(reference))));
   reset();
-  if (recovered_.index != reference.applied.index || recovered_.crc != reference.applied.crc) {
+  if (recovered_position_.index != reference.last_applied.index || recovered_position_.crc != reference.last_applied.crc) {
     return fail(errors::SnapshotDoesNotMatchLog{.file = snapshots_.file_path(reference).string()});
   }
   log_matches_ = true;
-  log.info("restored the state from a snapshot", {{"from", current.index}, {"to", recovered_.index}});
+  kLog.info("restored the state from a snapshot", {{"from", current.index}, {"to", recovered_position_.index}});
   return {};
 }
 
@@ -165,78 +165,78 @@ Result<std::unique_ptr<StateMachine::Snapshot>> CommitPipeline::begin_snapshot()
   TRYV(commit());
   TRY(auto snapshot, state_machine_.begin_snapshot());
   // The log up to the snapshot will be removed, so the snapshot must have everything that was applied.
-  if (snapshot->last_applied().index != applied_) {
+  if (snapshot->last_applied().index != applied_index_) {
     return fail(Code::internal, fmt::format("the snapshot ends at entry {}, but entry {} is already applied",
-                                            snapshot->last_applied().index, applied_));
+                                            snapshot->last_applied().index, applied_index_));
   }
   return snapshot;
 }
 
 Result<> CommitPipeline::check_state_matches_log(Index snapshot_index, Index last_index, bool fully_replayed) const {
-  if (recovered_.index > last_index) {
-    return fail(errors::StateAheadOfLog{.applied = recovered_.index, .folder = directory_.string(), .last = last_index});
+  if (recovered_position_.index > last_index) {
+    return fail(errors::StateAheadOfLog{.applied = recovered_position_.index, .folder = directory_.string(), .last = last_index});
   }
-  if (fully_replayed && recovered_.index > snapshot_index && !log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, last_index);
+  if (fully_replayed && recovered_position_.index > snapshot_index && !log_matches_) return log_mismatch_error(errors::RaftPlaceLog{}, last_index);
   return {};
 }
 
 // --- the state machine ---
 
-Result<> CommitPipeline::track_failure(Result<> outcome) {
+Result<> CommitPipeline::record_if_failed(Result<> outcome) {
   failed_ = !outcome;
   delivery_pending_ |= failed_;
   return outcome;
 }
 
 Result<> CommitPipeline::apply() {
-  if (committed_.empty()) return {};
+  if (committed_entries_.empty()) return {};
   const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
   batch_started_at_ = clock_.now();
-  if (uncommitted_ == 0) transaction_started_at_ = batch_started_at_;
+  if (uncommitted_count_ == 0) transaction_started_at_ = batch_started_at_;
   last_batch_bytes_ = std::exchange(committed_bytes_, 0);
-  for (auto it = committed_.begin(); it != committed_.end(); ++it) {
-    CHECK(it->index > applied_, it->index, applied_);
+  for (auto it = committed_entries_.begin(); it != committed_entries_.end(); ++it) {
+    CHECK(it->index > applied_index_, it->index, applied_index_);
     auto outcome = state_machine_.apply(it->index, it->command);
     if (!outcome) {
       failed_index_ = it->index;
-      committed_.erase(committed_.begin(), it);  // the others are kept for roll_back()
+      committed_entries_.erase(committed_entries_.begin(), it);  // the others are kept for roll_back()
       return std::unexpected(std::move(outcome).error());
     }
-    applied_ = it->index;
-    hash_checker_.record_applied({.index = applied_, .hash = state_machine_.running_hash()});
+    applied_index_ = it->index;
+    hash_checker_.record_applied({.index = applied_index_, .hash = state_machine_.running_hash()});
     ++applied_in_batch_;
-    ++uncommitted_;
+    ++uncommitted_count_;
     uncommitted_bytes_ += it->command.size();
     if (it->proposal) applied_proposals_.push_back({*std::move(it->proposal), *std::move(outcome), it->index});
   }
-  committed_.clear();
+  committed_entries_.clear();
   batch_finished_at_ = clock_.now();
   return {};
 }
 
 Index CommitPipeline::visible_index() const {
-  const Index finished = deliveries_->finished_index();
-  return finished >= last_delivery_ ? std::max(applied_, processed_index_) : finished;
+  const Index finished = delivery_tracker_->finished_index();
+  return finished >= last_delivery_index_ ? std::max(applied_index_, processed_index_) : finished;
 }
 
-void CommitPipeline::when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback) {
+void CommitPipeline::notify_when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback) {
   delivery_waiters_.push_back({index, deadline, std::move(callback)});
 }
 
-void CommitPipeline::expire(SteadyTime now) {
+void CommitPipeline::expire_waiters(SteadyTime now) {
   for (DeliveryWaiter& waiter : extract_if(delivery_waiters_, [now](const DeliveryWaiter& candidate) { return candidate.deadline <= now; }))
-    waiter.callback(fail(errors::NodeBehindLog{.applied = applied_, .needed = waiter.index}));
+    waiter.callback(fail(errors::NodeBehindLog{.applied = applied_index_, .needed = waiter.index}));
 }
 
-Result<> CommitPipeline::deliver() {
+Result<> CommitPipeline::apply_and_deliver() {
   if (failed_) return fail(Code::internal, "the state machine has failed and was not rolled back");
-  TRYV(track_failure(apply()));
-  const Index delivered_index = std::max(applied_, processed_index_);
+  TRYV(record_if_failed(apply()));
+  const Index delivered_index = std::max(applied_index_, processed_index_);
   auto due = extract_if(delivery_waiters_, [&](const DeliveryWaiter& waiter) { return waiter.index <= delivered_index; });
   if (applied_in_batch_ == 0 && !delivery_pending_) {
     if (due.empty()) return {};
-    if (last_delivery_ == applied_) {
-      deliveries_->when_finished(applied_, std::move(due));
+    if (last_delivery_index_ == applied_index_) {
+      delivery_tracker_->when_finished(applied_index_, std::move(due));
       return {};
     }
   }
@@ -250,19 +250,19 @@ Result<> CommitPipeline::deliver() {
   std::uint64_t bytes = 0;
   for (const AppliedProposal& item : applied_proposals_) {
     start_times.push_back(item.proposal.proposed_at);
-    bytes += item.proposal.bytes;
+    bytes += item.proposal.size_bytes;
   }
   std::vector<AppliedProposal> for_peers = extract_if(applied_proposals_, [](const AppliedProposal& item) { return item.proposal.from_peer; });
   auto delivery = std::make_shared<Delivery>();
   delivery->proposals = std::exchange(applied_proposals_, {});
   delivery->waiters = std::move(due);
   // Must precede the answers: a caller that has its answer may propose again, or read its own change.
-  proposals_.release(start_times.size(), bytes);
-  delivered_.store(applied_, std::memory_order_release);
-  auto delivered = track_failure(state_machine_.deliver([delivery, deliveries = deliveries_, last_index = applied_] {
+  proposals_.release_capacity(start_times.size(), bytes);
+  delivered_index_.store(applied_index_, std::memory_order_release);
+  auto delivered = record_if_failed(state_machine_.deliver([delivery, deliveries = delivery_tracker_, last_index = applied_index_] {
     deliveries->mark_finished(last_index);
     for (AppliedProposal& item : delivery->proposals)
-      item.proposal.on_response(std::move(item.outcome), item.index);
+      item.proposal.on_response(std::move(item.result), item.index);
     for (DeliveryWaiter& waiter : delivery->waiters)
       waiter.callback({});
   }));
@@ -278,9 +278,9 @@ Result<> CommitPipeline::deliver() {
   // Another node waits for its own delivery, so it need not wait for the end of this one. On a busy machine the replies
   // then share a packet with the new commit index.
   for (AppliedProposal& item : for_peers)
-    item.proposal.on_response(std::move(item.outcome), item.index);
+    item.proposal.on_response(std::move(item.result), item.index);
   delivery_pending_ = false;
-  last_delivery_ = applied_;
+  last_delivery_index_ = applied_index_;
   const SteadyTime now = clock_.now();
   for (const SteadyTime& started_at : start_times)
     callbacks_.on_committed(now - started_at);
@@ -290,21 +290,21 @@ Result<> CommitPipeline::deliver() {
 }
 
 Result<> CommitPipeline::commit() {
-  TRYV(deliver());
-  if (uncommitted_ == 0) return {};
+  TRYV(apply_and_deliver());
+  if (uncommitted_count_ == 0) return {};
   {
     const LatencyMonitor::ScopedApplyTimer apply_timer(latency_monitor_);
-    TRYV(track_failure(state_machine_.commit()));
+    TRYV(record_if_failed(state_machine_.commit()));
   }
-  latency_monitor_.on_transaction_committed(applied_, uncommitted_, uncommitted_bytes_);
-  uncommitted_ = uncommitted_bytes_ = 0;
-  flushed_.store(applied_, std::memory_order_release);
+  latency_monitor_.on_transaction_committed(applied_index_, uncommitted_count_, uncommitted_bytes_);
+  uncommitted_count_ = uncommitted_bytes_ = 0;
+  flushed_index_.store(applied_index_, std::memory_order_release);
   return {};
 }
 
 SteadyTime CommitPipeline::commit_deadline() const {
-  if (uncommitted_ == 0) return SteadyTime::max();
-  if (uncommitted_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted || last_batch_bytes_ >= kLargeBatchBytes)
+  if (uncommitted_count_ == 0) return SteadyTime::max();
+  if (uncommitted_count_ >= kMaxUncommitted || uncommitted_bytes_ >= kMaxBytesUncommitted || last_batch_bytes_ >= kLargeBatchBytes)
     return {};
   return std::min(batch_finished_at_ + kIdleCommitDelay, transaction_started_at_ + kMaxTransactionAge);
 }
@@ -315,12 +315,12 @@ std::size_t CommitPipeline::roll_back(const Error& error) {
   std::vector<Proposal> lost;
   for (AppliedProposal& applied : std::exchange(applied_proposals_, {}))
     lost.push_back(std::move(applied.proposal));
-  for (CommittedEntry& entry : std::exchange(committed_, {})) {
+  for (CommittedEntry& entry : std::exchange(committed_entries_, {})) {
     if (entry.proposal) lost.push_back(*std::move(entry.proposal));
   }
   for (auto& [index, proposal] : std::exchange(in_flight_, {}))
     lost.push_back(std::move(proposal));
-  committed_bytes_ = applied_in_batch_ = uncommitted_ = uncommitted_bytes_ = 0;
+  committed_bytes_ = applied_in_batch_ = uncommitted_count_ = uncommitted_bytes_ = 0;
   const std::size_t count = lost.size();
   proposals_.reject(std::move(lost), error);
   return count;
@@ -328,7 +328,7 @@ std::size_t CommitPipeline::roll_back(const Error& error) {
 
 // --- waiting for a flush ---
 
-void CommitPipeline::when_flushed(Log::DoneCallback callback) {
+void CommitPipeline::notify_when_flushed(Log::DoneCallback callback) {
   const std::lock_guard lock(mutex_);
   flush_waiters_.push_back(std::move(callback));
 }
@@ -338,7 +338,7 @@ bool CommitPipeline::is_flush_requested() const {
   return !flush_waiters_.empty();
 }
 
-void CommitPipeline::notify_flushed(const Result<>& outcome) {
+void CommitPipeline::complete_flush_waiters(const Result<>& outcome) {
   std::vector<Log::DoneCallback> waiting;
   {
     const std::lock_guard lock(mutex_);

@@ -60,19 +60,19 @@ class CommitPipeline {
 
   // --- the state machine ---
   // Applies the committed commands and delivers them.
-  Result<> deliver();
+  Result<> apply_and_deliver();
   // The same, and ends the transaction. After an error it does nothing until roll_back().
   Result<> commit();
   // When the machine's transaction should end: no command has come for a moment, or it is large or old. SteadyTime::max():
   // there is none.
   SteadyTime commit_deadline() const;
-  Index applied_index() const { return applied_; }
-  Index visible_index() const;  // after deliver(): the newest entry of any kind whose delivery has ended
+  Index applied_index() const { return applied_index_; }
+  Index visible_index() const;  // after apply_and_deliver(): the newest entry of any kind whose delivery has ended
   // Runs `callback` once, on any thread, when everything up to `index` has been delivered; with unavailable after `deadline`.
-  void when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback);
-  void expire(SteadyTime now);
+  void notify_when_delivered(Index index, SteadyTime deadline, Log::DoneCallback callback);
+  void expire_waiters(SteadyTime now);
   // All commands up to this index were passed to enqueue_committed(); the other entries are no commands.
-  void advance_to(Index index) { processed_index_ = std::max(processed_index_, index); }
+  void advance_processed_index(Index index) { processed_index_ = std::max(processed_index_, index); }
   bool has_failed() const { return failed_; }
   StateHashChecker& hash_checker() { return hash_checker_; }  // has the running hashes of the applied commands
 
@@ -80,20 +80,20 @@ class CommitPipeline {
   std::size_t roll_back(const Error& error);
 
   // Any thread. The newest command that the machine has begun to deliver.
-  Index delivered_index() const { return delivered_.load(std::memory_order_acquire); }
+  Index delivered_index() const { return delivered_index_.load(std::memory_order_acquire); }
 
   // --- waiting for a flush; any thread ---
   bool is_flushed() const {
-    return flushed_.load(std::memory_order_acquire) >= delivered_.load(std::memory_order_acquire);
+    return flushed_index_.load(std::memory_order_acquire) >= delivered_index_.load(std::memory_order_acquire);
   }
-  void when_flushed(Log::DoneCallback callback);
+  void notify_when_flushed(Log::DoneCallback callback);
   bool is_flush_requested() const;
-  void notify_flushed(const Result<>& outcome);  // log thread
+  void complete_flush_waiters(const Result<>& outcome);  // log thread
 
  private:
   struct AppliedProposal {
     Proposal proposal;
-    Result<std::string> outcome;
+    Result<std::string> result;
     Index index = 0;
   };
   struct DeliveryWaiter {
@@ -110,7 +110,7 @@ class CommitPipeline {
   class DeliveryTracker;
 
   Result<> apply();
-  Result<> track_failure(Result<> outcome);
+  Result<> record_if_failed(Result<> outcome);
   std::unexpected<Error> log_mismatch_error(const LocalizedMessage& location, Index index) const;
 
   const Clock& clock_;
@@ -123,25 +123,25 @@ class CommitPipeline {
 
   std::deque<std::pair<Index, Proposal>> in_flight_;  // oldest first
   StateHashChecker hash_checker_;
-  std::vector<CommittedEntry> committed_;
+  std::vector<CommittedEntry> committed_entries_;
   std::size_t committed_bytes_ = 0;
   std::vector<AppliedProposal> applied_proposals_;  // applied, not delivered
   std::vector<DeliveryWaiter> delivery_waiters_;  // waiting for a delivery
-  const std::shared_ptr<DeliveryTracker> deliveries_;
-  Index last_delivery_ = 0;           // the newest command that the machine has begun to deliver
+  const std::shared_ptr<DeliveryTracker> delivery_tracker_;
+  Index last_delivery_index_ = 0;           // the newest command that the machine has begun to deliver
   std::size_t applied_in_batch_ = 0;  // number of commands
-  std::size_t uncommitted_ = 0;       // commands in the machine's open transaction
+  std::size_t uncommitted_count_ = 0;       // commands in the machine's open transaction
   std::size_t uncommitted_bytes_ = 0, last_batch_bytes_ = 0;
   SteadyTime batch_started_at_, batch_finished_at_, transaction_started_at_;
-  Index applied_ = 0;                // last index in the machine's state, including its open transaction
-  Index processed_index_ = 0;                // like applied_, but includes entries that are not commands
-  StateMachine::AppliedPosition recovered_;  // state of the machine when the group was opened
+  Index applied_index_ = 0;                // last index in the machine's state, including its open transaction
+  Index processed_index_ = 0;                // like applied_index_, but includes entries that are not commands
+  StateMachine::AppliedPosition recovered_position_;  // state of the machine when the group was opened
   bool failed_ = false;              // the machine failed: only roll_back() is allowed
-  bool delivery_pending_ = false;    // deliver() is needed after a failure, even without new commands
+  bool delivery_pending_ = false;    // apply_and_deliver() is needed after a failure, even without new commands
   Index failed_index_ = 0;           // the entry that the machine could not apply
   bool log_matches_ = false;         // the entry that the machine applied last was found in the log
 
-  std::atomic<Index> delivered_ = 0, flushed_ = 0;
+  std::atomic<Index> delivered_index_ = 0, flushed_index_ = 0;
   mutable std::mutex mutex_;
   std::vector<Log::DoneCallback> flush_waiters_;  // guarded by mutex_
 };

@@ -33,7 +33,7 @@ Options options_in(const Path& directory, unsigned snapshot_after, std::uint64_t
   Options options;
   options.directory = directory / "raft";
   options.min_free_bytes = 0;
-  options.snapshot_after_entries = snapshot_after;
+  options.snapshot_threshold_entries = snapshot_after;
   options.max_snapshot_copy_bytes = copied_state;
   options.trailing_entries = 10;
   return options;

@@ -17,9 +17,9 @@ constexpr SteadyTime kBegin{std::chrono::hours(1)};
 MemberList make_members(std::initializer_list<MemberId> voters, std::initializer_list<MemberId> observers = {}) {
   MemberList members;
   for (const MemberId id : voters)
-    members.items.push_back({.id = id, .membership = Membership::voter});
+    members.items.push_back({.id = id, .type = MemberType::voter});
   for (const MemberId id : observers)
-    members.items.push_back({.id = id, .membership = Membership::observer});
+    members.items.push_back({.id = id, .type = MemberType::observer});
   return members;
 }
 

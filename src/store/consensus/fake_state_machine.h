@@ -33,11 +33,11 @@ class FakeStateMachine final : public StateMachine {
   }
   std::vector<std::size_t> batch_sizes() const {  // number of commands in each deliver()
     const std::lock_guard lock(mutex_);
-    return batches_;
+    return batch_sizes_;
   }
   std::vector<std::size_t> transaction_sizes() const {  // number of commands in each commit()
     const std::lock_guard lock(mutex_);
-    return transactions_;
+    return transaction_sizes_;
   }
 
   std::function<Result<>(std::string_view command)> on_apply = [](auto) { return Result<>{}; };
@@ -55,31 +55,31 @@ class FakeStateMachine final : public StateMachine {
   }
   std::string cluster_id() const override { return last_applied().index == 0 ? "" : "a list"; }
 
-  bool is_essential(std::string_view command) const override { return command.starts_with("essential"); }
+  bool is_allowed_on_full_disk(std::string_view command) const override { return command.starts_with("essential"); }
 
-  std::optional<std::string> with_leader_time(std::string_view command, Timestamp) const override {
+  std::optional<std::string> correct_command_time(std::string_view command, Timestamp) const override {
     return command == "late" ? std::optional<std::string>("on time") : std::nullopt;
   }
 
   Result<std::string> apply(Index index, std::string_view command) override {
-    TRYV(track_failure(on_apply(command)));
+    TRYV(record_if_failed(on_apply(command)));
     pending_.emplace_back(index, command);
     return "did " + std::string(command.substr(0, 64));
   }
 
   Result<> deliver(std::move_only_function<void()> callback) override {
-    TRYV(track_failure(on_deliver()));
+    TRYV(record_if_failed(on_deliver()));
     {
       const std::lock_guard lock(mutex_);
-      batches_.push_back(pending_.size() - delivered_);
+      batch_sizes_.push_back(pending_.size() - delivered_count_);
     }
-    delivered_ = pending_.size();
+    delivered_count_ = pending_.size();
     on_delivered(std::move(callback));
     return {};
   }
 
   Result<> commit() override {
-    TRYV(track_failure(on_commit()));
+    TRYV(record_if_failed(on_commit()));
     if (!file_.empty()) {
       std::ofstream out(file_, std::ios::binary | std::ios::app);
       const std::string record = encode(pending_);
@@ -89,17 +89,17 @@ class FakeStateMachine final : public StateMachine {
     }
     {
       const std::lock_guard lock(mutex_);
-      transactions_.push_back(pending_.size());
+      transaction_sizes_.push_back(pending_.size());
       committed_.insert(committed_.end(), pending_.begin(), pending_.end());
     }
     pending_.clear();
-    delivered_ = 0;
+    delivered_count_ = 0;
     return {};
   }
 
   void roll_back() override {
     failed_ = false;
-    delivered_ = 0;
+    delivered_count_ = 0;
     pending_.clear();
     ++rollback_count;
   }
@@ -140,7 +140,7 @@ class FakeStateMachine final : public StateMachine {
 
  private:
   // After a failure only roll_back() is allowed.
-  Result<> track_failure(Result<> outcome) {
+  Result<> record_if_failed(Result<> outcome) {
     if (failed_) return fail(Code::internal, "the machine has failed and was not rolled back");
     failed_ = !outcome;
     return outcome;
@@ -192,11 +192,11 @@ class FakeStateMachine final : public StateMachine {
 
   const Path file_;
   std::vector<Command> pending_;  // of the open transaction
-  std::size_t delivered_ = 0;     // number of delivered commands among them
+  std::size_t delivered_count_ = 0;     // number of delivered commands among them
   bool failed_ = false;
   mutable std::mutex mutex_;
   std::vector<Command> committed_;                   // guarded by mutex_
-  std::vector<std::size_t> batches_, transactions_;  // guarded by mutex_
+  std::vector<std::size_t> batch_sizes_, transaction_sizes_;  // guarded by mutex_
 };
 
 }  // namespace cc::consensus

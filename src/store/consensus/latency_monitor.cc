@@ -44,7 +44,7 @@ void LatencyMonitor::on_write_started(WriteKind kind, std::size_t bytes, Index l
   if (kind == WriteKind::append) appending_index_ = last_index;
   PendingWrite& write = pending_writes_[std::to_underlying(kind)];
   CHECK(write.started_at.load() == SteadyTime::max(), std::to_underlying(kind));
-  write.units = work_units(bytes, 0);
+  write.size_units = work_units(bytes, 0);
   write.apply_time_at_start = total_apply_time_;
   write.started_at = clock_.now();
 }
@@ -52,12 +52,12 @@ void LatencyMonitor::on_write_started(WriteKind kind, std::size_t bytes, Index l
 void LatencyMonitor::on_write_finished(WriteKind kind) {
   PendingWrite& write = pending_writes_[std::to_underlying(kind)];
   CHECK(write.started_at.load() != SteadyTime::max(), std::to_underlying(kind));
-  written_at_ = clock_.now();
-  writes_.add(write_latency(write, written_at_));
+  last_write_at_ = clock_.now();
+  write_latencies_.add(write_latency(write, last_write_at_));
   write.started_at = SteadyTime::max();
 }
 
-void LatencyMonitor::reset_writes() {
+void LatencyMonitor::clear_pending_writes() {
   for (PendingWrite& write : pending_writes_)
     write.started_at = SteadyTime::max();
   uncommitted_since_ = SteadyTime::max();
@@ -68,7 +68,7 @@ void LatencyMonitor::reset_writes() {
 SteadyTime::duration LatencyMonitor::write_latency(const PendingWrite& write, SteadyTime now) const {
   const SteadyTime started_at = write.started_at;
   if (started_at == SteadyTime::max()) return {};
-  return (now - started_at - (total_apply_time_ - write.apply_time_at_start)) / write.units;
+  return (now - started_at - (total_apply_time_ - write.apply_time_at_start)) / write.size_units;
 }
 
 SteadyTime::duration LatencyMonitor::pending_write_latency() const {
@@ -81,7 +81,7 @@ bool LatencyMonitor::is_write_hung() const {
   const PendingWrite& append = pending_writes_[std::to_underlying(WriteKind::append)];
   const bool is_committed = appending_index_ != 0 && appending_index_ <= commit_index_;
   return pending_write_latency() >= timeout_ ||
-         (is_committed && write_latency(append, clock_.now()) * append.units >= timeout_);
+         (is_committed && write_latency(append, clock_.now()) * append.size_units >= timeout_);
 }
 
 LatencyMonitor::ScopedApplyTimer::ScopedApplyTimer(LatencyMonitor& monitor) : monitor_(monitor), started_at_(monitor.clock_.now()) {
@@ -96,9 +96,9 @@ LatencyMonitor::ScopedApplyTimer::~ScopedApplyTimer() {
   monitor_.applying_ = false;
 }
 
-void LatencyMonitor::on_transaction_committed(Index last_index, std::size_t commands, std::size_t bytes) {
+void LatencyMonitor::on_transaction_committed(Index last_index, std::size_t command_count, std::size_t bytes) {
   const SteadyTime::duration elapsed = total_apply_time_ - std::exchange(apply_time_at_last_commit_, total_apply_time_);
-  transactions_.add(elapsed / work_units(bytes, commands));
+  transaction_latencies_.add(elapsed / work_units(bytes, command_count));
   last_transaction_at_ = clock_.now();
   last_transaction_index_ = last_index;
 }
@@ -113,14 +113,14 @@ void LatencyMonitor::on_log_advanced(Index last_index, Index commit_index) {
 // --- the comparison ---
 
 Latencies LatencyMonitor::max_latencies() const {
-  return {.write = std::max(writes_.max(), pending_write_latency()), .apply = transactions_.max()};
+  return {.write = std::max(write_latencies_.max(), pending_write_latency()), .apply = transaction_latencies_.max()};
 }
 
 // The best times of this node are compared with the worst of the others. So when all disks become slow together, the
 // node that notices it first does not take the others for fast.
 void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size) {
-  Latencies local{.write = writes_.min(), .apply = transactions_.min()};
-  if (slow_) local = {.write = writes_.samples[0], .apply = transactions_.samples[0]};  // until it has been quick once
+  Latencies local{.write = write_latencies_.min(), .apply = transaction_latencies_.min()};
+  if (slow_) local = {.write = write_latencies_.samples[0], .apply = transaction_latencies_.samples[0]};  // until it has been quick once
   if (slow_ || is_write_hung()) local.write = std::max(local.write, pending_write_latency());
   if (clock_.now() - last_transaction_at_ >= kApplySampleTtlTimeouts * timeout_) local.apply = {};
 
@@ -137,12 +137,12 @@ void LatencyMonitor::compare_with_peers(const std::vector<VoterStats>& peers, st
   slow_ = std::cmp_greater_equal(faster, slow_ ? 1 : quorum_size);
 }
 
-bool LatencyMonitor::should_probe() const {
+bool LatencyMonitor::should_probe_disk() const {
   const bool writes =
       std::ranges::any_of(pending_writes_, [](const PendingWrite& write) { return write.started_at.load() != SteadyTime::max(); });
   const bool is_in_doubt =
-      writes_.min() == SteadyTime::duration{} || writes_.max() > timeout_ / kSlowThresholdDivisor;
-  return !writes && is_in_doubt && clock_.now() - written_at_ >= timeout_;
+      write_latencies_.min() == SteadyTime::duration{} || write_latencies_.max() > timeout_ / kSlowThresholdDivisor;
+  return !writes && is_in_doubt && clock_.now() - last_write_at_ >= timeout_;
 }
 
 // --- any thread ---

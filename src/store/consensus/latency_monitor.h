@@ -33,7 +33,7 @@ class LatencyMonitor {
   enum class WriteKind { append, probe };
   void on_write_started(WriteKind kind, std::size_t bytes, Index last_index = 0);  // `last_index`: of the entries in it
   void on_write_finished(WriteKind kind);
-  void reset_writes();  // the log was closed
+  void clear_pending_writes();  // the log was closed
   // Exists during each call of the state machine.
   class ScopedApplyTimer {
    public:
@@ -45,7 +45,7 @@ class LatencyMonitor {
     LatencyMonitor& monitor_;
     const SteadyTime started_at_;
   };
-  void on_transaction_committed(Index last_index, std::size_t commands, std::size_t bytes);
+  void on_transaction_committed(Index last_index, std::size_t command_count, std::size_t bytes);
   void on_log_advanced(Index last_index, Index commit_index);
   SteadyTime::duration total_apply_time() const { return total_apply_time_; }  // since the start
 
@@ -59,7 +59,7 @@ class LatencyMonitor {
   void compare_with_peers(const std::vector<VoterStats>& peers, std::size_t quorum_size);
   bool is_slow() const { return slow_; }
   // A recent write was slow, and no other one shows whether that lasts. Or the process is new, and knows nothing.
-  bool should_probe() const;
+  bool should_probe_disk() const;
 
   // --- any thread ---
   std::optional<PendingWork> oldest_pending_work(SteadyTime now) const;
@@ -77,7 +77,7 @@ class LatencyMonitor {
   };
   struct PendingWrite {
     std::atomic<SteadyTime> started_at = SteadyTime::max();  // the greatest time: there is none
-    std::int64_t units = 1;
+    std::int64_t size_units = 1;
     SteadyTime::duration apply_time_at_start{};  // when it began
   };
 
@@ -94,8 +94,8 @@ class LatencyMonitor {
   Index commit_index_ = 0, appending_index_ = 0;  // the latter: by the append in progress
   Index uncommitted_index_ = 0;                 // the entry that has waited since then
 
-  RecentSamples writes_, transactions_;
-  SteadyTime written_at_{}, last_transaction_at_{};
+  RecentSamples write_latencies_, transaction_latencies_;
+  SteadyTime last_write_at_{}, last_transaction_at_{};
   Index last_transaction_index_ = 0;
   SteadyTime::duration total_apply_time_{}, apply_time_at_last_commit_{};
   std::atomic<bool> slow_ = false;

@@ -106,20 +106,20 @@ TEST_F(LatencyMonitorTest, ApplyingIsComparedWithNodesThatHaveAppliedTheSame) {
 
 TEST_F(LatencyMonitorTest, ProbesUntilItsRecentWritesAreQuick) {
   pass(1s);
-  EXPECT_TRUE(latency_monitor.should_probe()) << "a new process does not know its disk";
+  EXPECT_TRUE(latency_monitor.should_probe_disk()) << "a new process does not know its disk";
   write(5ms, 3);
   pass(1s);
-  EXPECT_FALSE(latency_monitor.should_probe());
+  EXPECT_FALSE(latency_monitor.should_probe_disk());
   write(500ms);
   for (int probes = 0; probes < 3; ++probes) {
-    EXPECT_FALSE(latency_monitor.should_probe());
+    EXPECT_FALSE(latency_monitor.should_probe_disk());
     pass(1s);
-    EXPECT_TRUE(latency_monitor.should_probe());
+    EXPECT_TRUE(latency_monitor.should_probe_disk());
     latency_monitor.on_write_started(LatencyMonitor::WriteKind::probe, 0);
     latency_monitor.on_write_finished(LatencyMonitor::WriteKind::probe);
   }
   pass(1s);
-  EXPECT_FALSE(latency_monitor.should_probe());
+  EXPECT_FALSE(latency_monitor.should_probe_disk());
 }
 
 TEST_F(LatencyMonitorTest, NamesTheOldestUnfinishedWork) {

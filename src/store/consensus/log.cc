@@ -24,13 +24,13 @@ std::string_view to_string(Role role) noexcept {
   return "unavailable";
 }
 
-std::string_view to_string(Membership membership) noexcept {
-  switch (membership) {
-    case Membership::voter:
+std::string_view to_string(MemberType type) noexcept {
+  switch (type) {
+    case MemberType::voter:
       return "voter";
-    case Membership::observer:
+    case MemberType::observer:
       return "observer";
-    case Membership::joining:
+    case MemberType::joining:
       return "joining";
   }
   return "voter";
@@ -59,7 +59,7 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
   if (!options.peers.empty() && std::ranges::find(options.peers, options.node_id, &Peer::id) == options.peers.end()) {
     return fail(errors::RaftPeersLackThisNode{.node = options.node_id.text()});
   }
-  cc_raft_set_panic_hook([](const char* message) { log.error("raft-rs failed", {{"reason", message}}); });
+  cc_raft_set_panic_hook([](const char* message) { kLog.error("raft-rs failed", {{"reason", message}}); });
   TRY(LogDirectory directory, LogDirectory::open(options.directory, options.node_id));
   auto thread = std::make_unique<LogThread>(std::move(options), state_machine, std::move(callbacks), std::move(directory));
   TRYV(thread->start());
@@ -69,7 +69,7 @@ Result<std::unique_ptr<Log>> Log::open(Options options, StateMachine& state_mach
 Log::~Log() = default;
 
 void Log::propose(std::string command, Timeout timeout, ResponseCallback on_response) {
-  command += replica_.origin_suffix();
+  command += replica_.proposer_suffix();
   replica_.propose(command, timeout, std::move(on_response));
 }
 
@@ -85,8 +85,8 @@ bool Log::is_observer() const noexcept {
   return replica_.is_observer();
 }
 
-void Log::forward(std::string request, Timeout timeout, ResponseCallback on_response) {
-  replica_.forward(std::move(request), timeout, std::move(on_response));
+void Log::forward_request(std::string request, Timeout timeout, ResponseCallback on_response) {
+  replica_.forward_request(std::move(request), timeout, std::move(on_response));
 }
 
 void Log::set_forward_handler(ForwardHandler handler) {
@@ -102,11 +102,11 @@ Index Log::delivered_index() const noexcept {
 }
 
 Index Log::propagated_index() const noexcept {
-  return replica_.propagated_index().get();
+  return replica_.propagation_tracker().propagated_index();
 }
 
-void Log::when_propagated(Index index, std::move_only_function<void()> callback) {
-  replica_.propagated_index().when_reached(index, std::move(callback));
+void Log::notify_when_propagated(Index index, std::move_only_function<void()> callback) {
+  replica_.propagation_tracker().notify_when_reached(index, std::move(callback));
 }
 
 void Log::change_membership(MembershipChange change, Timeout timeout, DoneCallback callback) {

@@ -64,14 +64,14 @@ class StateMachine {
   virtual std::uint64_t running_hash() const { return 0; }
 
   // Whether the command is accepted when the disk is nearly full, because it frees space or must not wait. Any thread.
-  virtual bool is_essential(std::string_view /*command*/) const { return false; }
+  virtual bool is_allowed_on_full_disk(std::string_view /*command*/) const { return false; }
 
   // Called on the leader for commands of other nodes. A returned command replaces this one: the time of a change is
   // that of the leader, whichever node has received the request. Log thread only.
-  virtual std::optional<std::string> with_leader_time(std::string_view /*command*/, Timestamp /*now*/) const { return {}; }
+  virtual std::optional<std::string> correct_command_time(std::string_view /*command*/, Timestamp /*now*/) const { return {}; }
 
   // What Log::propose() appends to each command of this node, so that the command names it. Any thread.
-  virtual std::string origin_suffix(const NodeId& /*node*/) const { return {}; }
+  virtual std::string encode_proposer_suffix(const NodeId& /*node*/) const { return {}; }
 
   // Called on the leader for commands of observers. Returns the command to be proposed, or why an observer may not
   // propose it. Log thread only.
@@ -112,8 +112,8 @@ struct Peer {
 
 // The role of a member in the group. All members replicate the log and serve clients. A joining member becomes a voter
 // automatically as soon as it has caught up.
-enum class Membership { voter, observer, joining };
-std::string_view to_string(Membership membership) noexcept;
+enum class MemberType { voter, observer, joining };
+std::string_view to_string(MemberType type) noexcept;
 
 struct Options {
   Path directory;  // created when absent; used by this process only
@@ -121,15 +121,15 @@ struct Options {
   std::string address = "127.0.0.1:7848";
   std::string site{};       // name of the place where this node runs; empty: the default site
   std::vector<Peer> peers;  // members of a new group, this node included; empty: a group of one
-  bool join = false;        // with an empty folder, wait until a group adds this node; do not form one
+  bool join_existing = false;        // with an empty folder, wait until a group adds this node; do not form one
   // With an empty folder, ask the group to add this node as a voter or an observer: Status::join_requests.
-  std::optional<Membership> join_as{};
+  std::optional<MemberType> join_as{};
   bool observer_only = false;  // it lacks the secrets of voters, so the others give it no vote
   // A new group begins with a backup, and is not formed empty: LogCallbacks::on_restore_allowed. The same on all `peers`.
   bool restore_from_backup = false;
   // If the machine is empty, its state is fetched from another node, and not rebuilt from this node's snapshot, which
   // may be wrong. The only voter then fails to open, with `corruption`.
-  bool fetch_state = false;
+  bool fetch_state_from_peers = false;
   std::string listen_address;  // host:port to listen on for the other nodes; empty: `address`
   // Shared by all nodes of the group: they authenticate each other with it. Required when there are peers.
   std::string secret;
@@ -141,8 +141,8 @@ struct Options {
   // A snapshot is taken after so many bytes of commands since the last one. The limit grows with the size of the last
   // snapshot, up to four times, and by one eighth for each member with a smaller id, so that the nodes do not take
   // theirs at the same time. Until then the entries are in memory, unless this is the only node.
-  std::uint64_t snapshot_after_bytes = 64u << 20;
-  unsigned snapshot_after_entries = 0;  // or after so many entries; 0: no such limit
+  std::uint64_t snapshot_threshold_bytes = 64u << 20;
+  unsigned snapshot_threshold_entries = 0;  // or after so many entries; 0: no such limit
   // A larger state is copied only when another node needs the copy. Otherwise the log is truncated up to what the
   // machine's own file contains.
   std::uint64_t max_snapshot_copy_bytes = 256u << 20;
@@ -170,11 +170,11 @@ struct MembershipChange {
     demote,
     remove,
     update_address,  // the leader does this itself when a node reports a new address
-    transfer_leadership,   // leadership to `node`, or to the voter with the longest log; never to one that has lost its state
+    transfer_leadership,   // leadership to `node_id`, or to the voter with the longest log; never to one that has lost its state
     step_down,  // this node transfers leadership to the voter with the longest log; no effect on a follower
   };
   Kind kind = Kind::add_voter;
-  NodeId node;
+  NodeId node_id;
   std::string address;  // add, add_observer, readdress
 };
 
@@ -202,14 +202,14 @@ struct Status {
   Index snapshot_index = 0;           // index of the last snapshot
   std::uint64_t log_bytes = 0;  // on disk
   std::uint64_t snapshot_bytes = 0;
-  std::uint64_t elections = 0, snapshots_taken = 0, proposals = 0, proposals_failed = 0;
-  std::uint64_t proposals_pending = 0;
+  std::uint64_t election_count = 0, snapshots_taken = 0, proposal_count = 0, failed_proposal_count = 0;
+  std::uint64_t pending_proposal_count = 0;
   std::string error;      // the reason why it is unavailable; otherwise empty
   std::string wait_reason;  // what a node without a log waits for, as text
   struct MemberStatus {
     NodeId id;
     std::string address;
-    Membership membership;
+    MemberType type;
     std::string site{};         // its Options::site. It is in the log, so it is also known without a connection
     std::string encryption_public_key{};  // its Options::encryption_public_key; empty while it is not connected
     // Status::slow, stalled and left_behind of this member, by its last report. The leader gets those of all members;
@@ -220,8 +220,8 @@ struct Status {
     Index match_index = 0;         // last index on the disk of this member
   };
   std::vector<MemberStatus> members;
-  StateMachine::CommandVersions versions;         // of this node
-  std::uint64_t max_common_version = 0;  // newest version that all members know; 0: some are not connected
+  StateMachine::CommandVersions command_versions;         // of this node
+  std::uint64_t max_common_command_version = 0;  // newest version that all members know; 0: some are not connected
   std::vector<NodeId> diverged_members;        // members with another StateMachine::running_hash() at the same entry
   std::vector<ClockSkew> clock_skews;     // members whose clocks differ from those of the others
   // Reads on this node may be older than what other nodes have acknowledged: there is no leader, this node has not
@@ -248,18 +248,18 @@ struct Status {
   struct JoinRequest {
     NodeId id;
     std::string address;
-    Membership membership = Membership::voter;
+    MemberType member_type = MemberType::voter;
     bool can_vote = true;  // false: NodeInfo::observer_only
     friend bool operator==(const JoinRequest&, const JoinRequest&) = default;
   };
   std::vector<JoinRequest> join_requests{};
   // Set while so many voters have returned with empty folders that no leader can be elected. It names the
   // Log::read_recovery_code() of the node with which to continue. Its sentence is also in `error`.
-  std::optional<Error> quorum_loss{};
+  std::optional<Error> quorum_loss_error{};
 };
 
 // Details of an error from propose(): the command is not in the log, and never will be.
-inline constexpr std::string_view kNotAppliedDetails = R"({"changed":false})";
+inline constexpr std::string_view kNotAppliedErrorDetails = R"({"changed":false})";
 bool is_definitely_not_applied(const Error& error);
 
 // Durations, for metrics: called on the log thread.
@@ -269,11 +269,11 @@ struct LogCallbacks {
   // The time to apply and deliver one batch, and its number of commands.
   std::function<void(std::chrono::nanoseconds, std::size_t)> on_applied = [](auto, auto) {};
   // The time to write one batch of entries to the disk.
-  std::function<void(std::chrono::nanoseconds)> on_written = [](auto) {};
+  std::function<void(std::chrono::nanoseconds)> on_entries_written = [](auto) {};
   // This node began to lead in a term, or (false) no longer does.
   std::function<void(bool is_leader, Term term)> on_leadership_changed = [](auto, auto) {};
   // Most members reject this node, for a reason that it cannot fix by itself: it should stop.
-  std::function<void(const Error&)> on_rejected = [](auto&) {};
+  std::function<void(const Error&)> on_rejected_by_peers = [](auto&) {};
   // At this entry, the majority of the voters has another running hash: the node must stop serving its state. Repeated
   // until the log is closed.
   std::function<void(Index)> on_state_diverged = [](auto) {};
@@ -285,7 +285,7 @@ struct LogCallbacks {
 // A question to another member: Log::query_peer().
 struct PeerQuery {
   static constexpr std::size_t kMaxBytes = 256u << 10;  // of a question, and of an answer
-  NodeId to;
+  NodeId target_node;
   std::string payload;
   std::size_t max_response_bytes = 0;  // a longer answer counts as none
   NodeId origin_node{};                    // set by the nodes that receive it
@@ -332,7 +332,7 @@ class Log {
   Index propagated_index() const noexcept;
   // Any thread. Runs `callback` once, on any thread, when `index` is settled, or the log stops. That takes little more than
   // a lease at most. requires: index <= delivered_index()
-  void when_propagated(Index index, std::move_only_function<void()> callback);
+  void notify_when_propagated(Index index, std::move_only_function<void()> callback);
   // Whether this node is the only member of the group: no other node can have acknowledged a newer change. Any thread;
   // costs nothing.
   bool is_single_node() const noexcept;
@@ -342,10 +342,10 @@ class Log {
   // Passes the request of a client to the leader. Any thread: runs `on_response` once, on any thread, with what that node's
   // ForwardHandler has answered, after this node has delivered all that the other one had by then, and that is settled.
   // Errors: as propose(). But a request that a voter may have begun is not sent again.
-  void forward(std::string request, Timeout timeout, ResponseCallback on_response);
+  void forward_request(std::string request, Timeout timeout, ResponseCallback on_response);
   // Sets what handles forwarded requests; null refuses them, and is the default. It is called on the log thread, must
   // not block, and is not called any more when this returns. `on_response`: any thread, at most once, while the log exists.
-  // After `unavailable` with kNotAppliedDetails the observer tries again.
+  // After `unavailable` with kNotAppliedErrorDetails the observer tries again.
   using ForwardHandler = std::function<void(const NodeId& from, std::string request, ResponseCallback on_response)>;
   void set_forward_handler(ForwardHandler handler);
 

@@ -64,12 +64,12 @@ class LogFixture : public testing::Test {
     return {};
   }
 
-  static constexpr std::chrono::seconds kTimeout{60};  // only ends a test that has failed
+  static constexpr std::chrono::seconds kRequestTimeout{60};  // only ends a test that has failed
 
   static ResponseFuture propose_async(Log& log, std::string command) {
     auto promise = std::make_shared<std::promise<Result<std::string>>>();
     auto response = promise->get_future();
-    log.propose(std::move(command), kTimeout,
+    log.propose(std::move(command), kRequestTimeout,
                 [promise](Result<std::string> result) { promise->set_value(std::move(result)); });
     return response;
   }

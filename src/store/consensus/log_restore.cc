@@ -30,7 +30,7 @@ class FileSnapshot final : public StateMachine::Snapshot {
 Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot, const EntryId& last_entry) {
   MemberList initial_members = initial_members_from_backup(options, last_entry);
   if (initial_members.empty()) return fail(errors::RestoreOnJoiningNode{});
-  const Member* const self = options.restore_from_backup ? nullptr : initial_members.find_node(options.node_id);
+  const Member* const self = options.restore_from_backup ? nullptr : initial_members.find_by_node_id(options.node_id);
   TRY(const LogDirectory directory, LogDirectory::open(options.directory, options.node_id, self == nullptr ? 0 : self->id));
   TRY(const bool exists, directory.recover());
   if (exists) {
@@ -38,17 +38,17 @@ Result<> Log::create_from_snapshot(const Options& options, const Path& snapshot,
   }
   if (options.restore_from_backup) {
     for (Member& member : initial_members.items) {
-      if (member.node == options.node_id) {
+      if (member.node_id == options.node_id) {
         member.id = directory.member_id();
       } else {
-        member.membership = Membership::joining;
+        member.type = MemberType::joining;
       }
     }
   } else {
     TRYV(RestoreRegistry(directory.path()).generate_restore_id(directory.member_id()));
   }
   const FileSnapshotStore snapshots(directory.path(), 0, options.stop);
-  TRYV(snapshots.prepare());
+  TRYV(snapshots.initialize());
   FileSnapshot file_snapshot(snapshot, last_entry.index);
   TRY(const SnapshotReference reference, snapshots.write(file_snapshot));
   OfflineStorage storage(directory);

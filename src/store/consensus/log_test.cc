@@ -27,10 +27,10 @@ TEST_F(LogTest, SingleNodeLeadsWhenOpenReturns) {
   const Status status = log->status();
   EXPECT_EQ(status.role, Role::leader);
   EXPECT_EQ(status.leader_id, 1);
-  EXPECT_EQ(status.elections, 1u);
+  EXPECT_EQ(status.election_count, 1u);
   EXPECT_EQ(status.error, "");
   ASSERT_EQ(status.members.size(), 1u);
-  EXPECT_EQ(status.members[0].membership, Membership::voter);
+  EXPECT_EQ(status.members[0].type, MemberType::voter);
 }
 
 TEST_F(LogTest, AppliesAndAnswersInTheOrderOfProposals) {
@@ -41,7 +41,7 @@ TEST_F(LogTest, AppliesAndAnswersInTheOrderOfProposals) {
   std::vector<int> completed;
   std::latch all(1000);
   for (int i = 0; i < 1000; ++i) {
-    log->propose(std::to_string(i), kTimeout, [&, i](Result<std::string> result) {
+    log->propose(std::to_string(i), kRequestTimeout, [&, i](Result<std::string> result) {
       EXPECT_TRUE(result);
       const std::lock_guard lock(mutex);
       completed.push_back(i);
@@ -85,7 +85,7 @@ TEST_F(LogTest, CombinesBatchesIntoOneTransactionUnderLoad) {
   std::atomic<int> begun = kInFlight;
   std::latch all(kInFlight);
   std::function<void()> propose = [&] {
-    log->propose("x", kTimeout, [&](Result<std::string> result) {
+    log->propose("x", kRequestTimeout, [&](Result<std::string> result) {
       EXPECT_TRUE(result);
       ++begun <= 5000 ? propose() : all.count_down();
     });
@@ -147,7 +147,7 @@ TEST_F(LogTest, BarrierWaitsForRunningDeliveriesWithoutOneOfItsOwn) {
   auto end_delivery = delivery.get_future().get();
   std::promise<Result<>> reached, seen_by_the_log_thread;
   auto barrier = reached.get_future();
-  log->read_barrier(kTimeout, [&](Result<> result) { reached.set_value(std::move(result)); });
+  log->read_barrier(kRequestTimeout, [&](Result<> result) { reached.set_value(std::move(result)); });
   log->flush([&](Result<> result) { seen_by_the_log_thread.set_value(std::move(result)); });
   ASSERT_TRUE(seen_by_the_log_thread.get_future().get());
   EXPECT_EQ(barrier.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
@@ -164,7 +164,7 @@ TEST_F(LogTest, AnswersEveryProposalOnceAtShutdown) {
   std::atomic<int> done = 0;
   std::atomic<int> rejected = 0;
   for (int i = 0; i < 5000; ++i) {
-    log->propose(std::to_string(i), kTimeout, [&](Result<std::string> result) {
+    log->propose(std::to_string(i), kRequestTimeout, [&](Result<std::string> result) {
       ++(result ? done : rejected);
       if (!result) EXPECT_EQ(result.error().code, Code::unavailable);
     });
@@ -224,7 +224,7 @@ TEST_F(LogTest, LimitsPendingProposals) {
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::exhausted);
   EXPECT_TRUE(propose_async(*log, std::string(600, 'c')).get());
-  EXPECT_EQ(log->status().proposals_failed, 1u);
+  EXPECT_EQ(log->status().failed_proposal_count, 1u);
 }
 
 TEST_F(LogTest, ReportsDurationAndSizeOfCommits) {
@@ -234,7 +234,7 @@ TEST_F(LogTest, ReportsDurationAndSizeOfCommits) {
   std::chrono::nanoseconds written{0};
   LogCallbacks observer;
   observer.on_committed = [&](auto) { ++committed; };
-  observer.on_written = [&](auto elapsed) { written += elapsed; };
+  observer.on_entries_written = [&](auto elapsed) { written += elapsed; };
   observer.on_applied = [&](auto, std::size_t commands) { applied += commands; };
   {
     auto log = Log::open(options(), state_machine, observer);
@@ -257,8 +257,8 @@ TEST_F(LogTest, UpdatesItsStatus) {
   EXPECT_EQ(status.first_index, 2u);
   EXPECT_EQ(status.last_index, 52u);
   EXPECT_EQ(status.commit_index, 52u);
-  EXPECT_EQ(status.proposals, 50u);
-  EXPECT_EQ(status.proposals_pending, 0u);
+  EXPECT_EQ(status.proposal_count, 50u);
+  EXPECT_EQ(status.pending_proposal_count, 0u);
   EXPECT_TRUE(eventually([&] { return log->status().log_bytes > 0; }));
 }
 

@@ -40,7 +40,7 @@ std::unique_ptr<LogStorage> LogThread::open_log() {
 }
 
 void LogThread::wake() {
-  if (!woken_.exchange(true)) boost::asio::post(io_, [] {});
+  if (!wakeup_pending_.exchange(true)) boost::asio::post(io_, [] {});
 }
 
 void LogThread::run(std::promise<Result<>> opened) {
@@ -56,7 +56,7 @@ void LogThread::run(std::promise<Result<>> opened) {
   for (SteadyTime next = replica_.poll(); !replica_.is_stopped(); next = replica_.poll()) {
     io_.run_one_until(next);
     io_.poll();  // a write that has ended must not count as unfinished in this turn
-    woken_ = false;
+    wakeup_pending_ = false;
   }
   network_.reset();
 }
@@ -74,10 +74,10 @@ Result<> LogThread::open() {
                                .snapshot_dir = snapshots_.directory(),
                                .timeout = options.election_timeout,
                                .clock = options.clock,
-                               .addresses_file = directory_.path() / "addresses",
+                               .address_cache_file = directory_.path() / "addresses",
                                .allow_wildcard_fallback = options.listen_address.empty()},
                               replica_.node_info(), replica_));
-  replica_.connect(*network_);
+  replica_.attach_network(*network_);
   return {};
 }
 

@@ -41,7 +41,7 @@ class LogThread final : Replica::Disk {
   FileSnapshotStore snapshots_;
   const SystemClock clock_{};
   boost::asio::io_context io_{1};
-  std::atomic<bool> woken_ = false;  // a turn is asked for, and has not begun
+  std::atomic<bool> wakeup_pending_ = false;  // a turn is asked for, and has not begun
   Replica replica_;
   std::unique_ptr<Network> network_;
   std::thread thread_;

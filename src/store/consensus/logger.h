@@ -5,6 +5,6 @@
 
 namespace cc::consensus {
 
-inline const Logger log{"consensus"};
+inline const Logger kLog{"consensus"};
 
 }  // namespace cc::consensus

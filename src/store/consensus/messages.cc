@@ -70,23 +70,23 @@ Result<MessageContent> decode_request(const peer::Request& in, std::string_view 
   }
   const auto* const kinds = std::ranges::find(kChangeKinds, in.kind(), [](const auto& pair) { return pair.second; });
   if (kinds == kChangeKinds.end()) return unknown_message_error();
-  request.kind = LeaderRequest::Kind::change;
+  request.kind = LeaderRequest::Kind::change_membership;
   request.membership_change = {.kind = kinds->first, .address = in.address()};
   if (!in.node().empty()) {
-    TRY(request.membership_change.node, NodeId::parse(in.node(), "a node"));
+    TRY(request.membership_change.node_id, NodeId::parse(in.node(), "a node"));
   }
   return request;
 }
 
-LeaderReply decode_reply(const peer::Reply& in, std::string_view payload) {
-  LeaderReply reply{.id = in.id(), .outcome = std::string(payload), .index = in.index()};
-  if (in.has_error()) reply.outcome = fail(from_wire(in.error()), *std::move(reply.outcome));
-  return reply;
+LeaderResponse decode_reply(const peer::Reply& in, std::string_view payload) {
+  LeaderResponse response{.id = in.id(), .result = std::string(payload), .index = in.index()};
+  if (in.has_error()) response.result = fail(from_proto(in.error()), *std::move(response.result));
+  return response;
 }
 
 Result<MessageContent> decode_voter_list(const peer::VoterList& in) {
   if (in.nodes_size() > kMaxListedVoters) return unknown_message_error();
-  VoterList list{.index = in.index(), .nodes = {}};
+  VoterList list{.members_index = in.index(), .nodes = {}};
   for (const std::string& text : in.nodes()) {
     TRY(NodeId node, NodeId::parse(text, "a node"));
     list.nodes.push_back(std::move(node));
@@ -102,7 +102,7 @@ Result<MessageContent> decode_query_request(const peer::CallRequest& in, std::st
   }
   return QueryRequest{.id = in.id(),
                      .timeout = Log::Timeout(in.timeout_ms()),
-                     .query = {.to = std::move(to),
+                     .query = {.target_node = std::move(to),
                                   .payload = std::string(payload),
                                   .max_response_bytes = in.max_response_bytes(),
                                   .origin_node = std::move(origin_node)}};
@@ -113,10 +113,10 @@ Result<MessageContent> decode_progress_report(const peer::ProgressReport& in) {
   if (std::max(in.sent_ns(), in.sent_after_ns()) > kMaxReportedTimeNs) return unknown_message_error();
   return ProgressReport{.delivered_index = in.delivered_index(),
                         .sent_at = SteadyTime(nanoseconds(in.sent_ns())),
-                        .sent_after = SteadyTime(nanoseconds(in.sent_after_ns())),
+                        .min_receiver_time = SteadyTime(nanoseconds(in.sent_after_ns())),
                         .follower_term = in.follower_term(),
                         .commit_index = in.commit_index(),
-                        .is_current = in.is_current(),
+                        .is_up_to_date = in.is_current(),
                         .has_waiters = in.has_waiters(),
                         .slow = in.slow(),
                         .stalled = in.stalled(),
@@ -134,7 +134,7 @@ Result<MessageContent> decode_content(const peer::Message& in, std::string_view 
     case peer::Message::kReply:
       return decode_reply(in.reply(), payload);
     case peer::Message::kHashes:
-      return HashReport{.applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
+      return StateHashReport{.applied = {.index = in.hashes().applied_index(), .hash = in.hashes().applied_hash()},
                         .confirmed = {.index = in.hashes().confirmed_index(), .hash = in.hashes().confirmed_hash()}};
     case peer::Message::kVoters:
       return decode_voter_list(in.voters());
@@ -168,28 +168,28 @@ std::string encode(const LeaderRequest& request) {
   peer::Request& out = *message.mutable_request();
   out.set_id(request.id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
-  if (request.kind != LeaderRequest::Kind::change) {
+  if (request.kind != LeaderRequest::Kind::change_membership) {
     out.set_kind(request.kind == LeaderRequest::Kind::propose ? peer::Request::PROPOSE : peer::Request::FORWARD);
     return serialize_with_payload(message, request.command);
   }
   for (const auto& [kind, on_wire] : kChangeKinds) {
     if (kind == request.membership_change.kind) out.set_kind(on_wire);
   }
-  out.set_node(request.membership_change.node.text());
+  out.set_node(request.membership_change.node_id.text());
   out.set_address(request.membership_change.address);
   return message.SerializeAsString();
 }
 
-std::string encode(const LeaderReply& reply) {
+std::string encode(const LeaderResponse& response) {
   peer::Message message;
   peer::Reply& out = *message.mutable_reply();
-  out.set_id(reply.id);
-  out.set_index(reply.index);
-  if (!reply.outcome) *out.mutable_error() = to_wire(reply.outcome.error());
-  return serialize_with_payload(message, reply.outcome ? *reply.outcome : reply.outcome.error().details);
+  out.set_id(response.id);
+  out.set_index(response.index);
+  if (!response.result) *out.mutable_error() = to_proto(response.result.error());
+  return serialize_with_payload(message, response.result ? *response.result : response.result.error().details_json);
 }
 
-std::string encode(const HashReport& report) {
+std::string encode(const StateHashReport& report) {
   peer::Message message;
   peer::HashReport& out = *message.mutable_hashes();
   out.set_applied_index(report.applied.index);
@@ -202,7 +202,7 @@ std::string encode(const HashReport& report) {
 std::string encode(const VoterList& list) {
   peer::Message message;
   peer::VoterList& out = *message.mutable_voters();
-  out.set_index(list.index);
+  out.set_index(list.members_index);
   for (const NodeId& node : list.nodes)
     out.add_nodes(node.text());
   return message.SerializeAsString();
@@ -213,7 +213,7 @@ std::string encode(const QueryRequest& request) {
   peer::CallRequest& out = *message.mutable_call();
   out.set_id(request.id);
   out.set_timeout_ms(static_cast<std::uint32_t>(request.timeout.count()));
-  out.set_target_node(request.query.to.text());
+  out.set_target_node(request.query.target_node.text());
   if (!request.query.origin_node.empty()) out.set_origin_node(request.query.origin_node.text());
   out.set_max_response_bytes(static_cast<std::uint32_t>(request.query.max_response_bytes));
   return serialize_with_payload(message, request.query.payload);
@@ -247,12 +247,12 @@ std::string encode(const ProgressReport& report) {
   return message.SerializeAsString();
 }
 
-Result<DecodedMessage> decode(std::string bytes) {
+Result<DecodedMessage> decode_message(std::string bytes) {
   auto buffer = std::make_shared<const std::string>(std::move(bytes));
   std::string_view rest = *buffer;
   std::string_view payload = take_payload(rest);
   if (rest.size() > kMaxEnvelopeBytes) return unknown_message_error();
-  const auto message = parse_as<peer::Message>(rest);
+  const auto message = parse_proto<peer::Message>(rest);
   if (!message) return unknown_message_error();
   if (!message->payload().empty()) {  // Protocol Buffers allows fields in any order
     buffer = std::make_shared<const std::string>(message->payload());

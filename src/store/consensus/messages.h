@@ -20,17 +20,17 @@
 namespace cc::consensus {
 
 struct LeaderRequest {
-  enum class Kind : std::uint8_t { propose = 1, change, forward };
+  enum class Kind : std::uint8_t { propose = 1, change_membership, forward };
   Kind kind = Kind::propose;
   std::uint64_t id = 0;  // chosen by the requesting node
   Log::Timeout timeout{};
   std::string_view command;  // for Kind::propose; for Kind::forward the request of the client
-  MembershipChange membership_change;          // for Kind::change
+  MembershipChange membership_change;          // for Kind::change_membership
 };
 
-struct LeaderReply {
+struct LeaderResponse {
   std::uint64_t id = 0;
-  Result<std::string> outcome;  // what apply() returned
+  Result<std::string> result;  // what apply() returned
   Index index = 0;              // the requesting node answers its client after delivering this entry
 };
 
@@ -47,8 +47,8 @@ struct QueryResponse {
 
 std::string encode(const cc_message& message);
 std::string encode(const LeaderRequest& request);
-std::string encode(const LeaderReply& reply);
-std::string encode(const HashReport& report);
+std::string encode(const LeaderResponse& response);
+std::string encode(const StateHashReport& report);
 std::string encode(const VoterList& list);
 std::string encode(const QueryRequest& request);
 std::string encode(const QueryResponse& response);
@@ -61,10 +61,10 @@ struct RaftMessage {
 
 struct DecodedMessage {
   std::shared_ptr<const std::string> buffer;  // `content` refers to these bytes
-  std::variant<RaftMessage, LeaderRequest, LeaderReply, HashReport, VoterList, QueryRequest, QueryResponse, ProgressReport> content;
+  std::variant<RaftMessage, LeaderRequest, LeaderResponse, StateHashReport, VoterList, QueryRequest, QueryResponse, ProgressReport> content;
 };
 // Any thread. Ignores unknown fields; corruption for an unknown kind. raft-rs checks the content of a Raft message.
-Result<DecodedMessage> decode(std::string bytes);
+Result<DecodedMessage> decode_message(std::string bytes);
 
 // corruption: another node has sent an unknown message.
 std::unexpected<Error> unknown_message_error();

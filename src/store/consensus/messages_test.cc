@@ -19,11 +19,11 @@ class MessagesTest : public testing::TestWithParam<bool> {
   Kind round_trip(std::string bytes) {
     if (GetParam()) {
       // A second occurrence of the message's kind is merged into the first one.
-      const int kind = parse_as<peer::Message>(bytes).value().kind_case();
+      const int kind = parse_proto<peer::Message>(bytes).value().kind_case();
       bytes += {static_cast<char>(kind << 3 | 2), static_cast<char>(kUnknownField.size())};
       bytes.append(kUnknownField).append(kUnknownField);  // in the kind, and beside it
     }
-    last_ = decode(std::move(bytes)).value();
+    last_ = decode_message(std::move(bytes)).value();
     return std::get<Kind>(last_.content);
   }
 
@@ -44,11 +44,11 @@ TEST_P(MessagesTest, CarryMessagesOfRaft) {
 }
 
 TEST_P(MessagesTest, CarrySnapshotOffers) {
-  const SnapshotMessage offer{.reference = {.applied = {.index = 9}, .size_bytes = 100},
-                              .members = {{{.id = 1, .address = "127.0.0.1:7848", .node = 1}}},
+  const SnapshotMessage offer{.reference = {.last_applied = {.index = 9}, .size_bytes = 100},
+                              .members = {{{.id = 1, .address = "127.0.0.1:7848", .node_id = 1}}},
                               .members_index = 7};
   const auto decoded = SnapshotMessage::decode(offer.encode().append(GetParam() ? kUnknownField : "")).value();
-  EXPECT_EQ(decoded.reference.applied.index, 9u);
+  EXPECT_EQ(decoded.reference.last_applied.index, 9u);
   EXPECT_EQ(decoded.members, offer.members);
   EXPECT_EQ(decoded.members_index, 7u);
 }
@@ -60,41 +60,41 @@ TEST_P(MessagesTest, CarryRequests) {
   EXPECT_EQ(proposal.timeout.count(), 5);
   EXPECT_EQ(proposal.command, "\xff");
   for (int number = 0; number <= static_cast<int>(MembershipChange::Kind::step_down); ++number) {
-    const MembershipChange change{.kind = static_cast<MembershipChange::Kind>(number), .node = number, .address = "a:1"};
-    const auto decoded = round_trip<LeaderRequest>(encode(LeaderRequest{.kind = LeaderRequest::Kind::change, .membership_change = change}));
-    EXPECT_EQ(decoded.kind, LeaderRequest::Kind::change);
+    const MembershipChange change{.kind = static_cast<MembershipChange::Kind>(number), .node_id = number, .address = "a:1"};
+    const auto decoded = round_trip<LeaderRequest>(encode(LeaderRequest{.kind = LeaderRequest::Kind::change_membership, .membership_change = change}));
+    EXPECT_EQ(decoded.kind, LeaderRequest::Kind::change_membership);
     EXPECT_EQ(decoded.membership_change.kind, change.kind);
-    EXPECT_EQ(decoded.membership_change.node, change.node);
+    EXPECT_EQ(decoded.membership_change.node_id, change.node_id);
     EXPECT_EQ(decoded.membership_change.address, change.address);
   }
 }
 
 TEST_P(MessagesTest, CarryReplies) {
-  const auto done = round_trip<LeaderReply>(encode(LeaderReply{.id = 3, .outcome = "outcome", .index = 4}));
+  const auto done = round_trip<LeaderResponse>(encode(LeaderResponse{.id = 3, .result = "outcome", .index = 4}));
   EXPECT_EQ(done.id, 3u);
-  EXPECT_EQ(done.outcome.value(), "outcome");
+  EXPECT_EQ(done.result.value(), "outcome");
   EXPECT_EQ(done.index, 4u);
   const Error error = errors::CommandTooLarge{.size = "2 MiB", .limit = "1 MiB"};
-  const Error decoded = round_trip<LeaderReply>(encode(LeaderReply{.outcome = fail(error, R"({"a":1})")})).outcome.error();
+  const Error decoded = round_trip<LeaderResponse>(encode(LeaderResponse{.result = fail(error, R"({"a":1})")})).result.error();
   EXPECT_EQ(decoded.code, error.code);
   EXPECT_EQ(decoded.message, error.message);
   EXPECT_EQ(decoded.reason, error.reason);
   EXPECT_EQ(decoded.values, error.values);
-  EXPECT_EQ(decoded.details, R"({"a":1})");
+  EXPECT_EQ(decoded.details_json, R"({"a":1})");
 }
 
 TEST_P(MessagesTest, CarryReports) {
   using std::chrono::nanoseconds;
-  const HashReport hashes{.applied = {.index = 1, .hash = 2}, .confirmed = {.index = 3, .hash = ~0ull}};
-  EXPECT_EQ(round_trip<HashReport>(encode(hashes)), hashes);
-  const auto voters = round_trip<VoterList>(encode(VoterList{.index = 5, .nodes = {1, 2}}));
-  EXPECT_EQ(voters.index, 5u);
+  const StateHashReport hashes{.applied = {.index = 1, .hash = 2}, .confirmed = {.index = 3, .hash = ~0ull}};
+  EXPECT_EQ(round_trip<StateHashReport>(encode(hashes)), hashes);
+  const auto voters = round_trip<VoterList>(encode(VoterList{.members_index = 5, .nodes = {1, 2}}));
+  EXPECT_EQ(voters.members_index, 5u);
   EXPECT_THAT(voters.nodes, testing::ElementsAre(NodeId(1), NodeId(2)));
-  for (const auto flag : {&ProgressReport::is_current, &ProgressReport::has_waiters, &ProgressReport::slow,
+  for (const auto flag : {&ProgressReport::is_up_to_date, &ProgressReport::has_waiters, &ProgressReport::slow,
                           &ProgressReport::stalled, &ProgressReport::left_behind}) {
     ProgressReport progress{.delivered_index = 1,
                             .sent_at = SteadyTime(nanoseconds(2)),
-                            .sent_after = SteadyTime(nanoseconds(3)),
+                            .min_receiver_time = SteadyTime(nanoseconds(3)),
                             .follower_term = 4,
                             .commit_index = 5,
                             .latencies = {.write = nanoseconds(6), .apply = nanoseconds(7)}};
@@ -105,10 +105,10 @@ TEST_P(MessagesTest, CarryReports) {
 
 TEST_P(MessagesTest, CarryCalls) {
   const auto call = round_trip<QueryRequest>(encode(
-      QueryRequest{.id = 1, .timeout = Log::Timeout(2), .query = {.to = 3, .payload = "?", .max_response_bytes = 4}}));
+      QueryRequest{.id = 1, .timeout = Log::Timeout(2), .query = {.target_node = 3, .payload = "?", .max_response_bytes = 4}}));
   EXPECT_EQ(call.id, 1u);
   EXPECT_EQ(call.timeout.count(), 2);
-  EXPECT_EQ(call.query.to, 3);
+  EXPECT_EQ(call.query.target_node, 3);
   EXPECT_EQ(call.query.payload, "?");
   EXPECT_EQ(call.query.max_response_bytes, 4u);
   for (const auto& payload : std::vector<std::optional<std::string>>{std::nullopt, "", "!"}) {
@@ -119,10 +119,10 @@ TEST_P(MessagesTest, CarryCalls) {
 }
 
 TEST(Messages, OfAnUnknownKindAreNotUnderstood) {
-  EXPECT_EQ(decode("\xc2\x3e\x02\x08\x01").error().code, Code::corruption);  // kind 1000
+  EXPECT_EQ(decode_message("\xc2\x3e\x02\x08\x01").error().code, Code::corruption);  // kind 1000
   peer::Message later;
   later.mutable_request()->set_kind(static_cast<peer::Request::Kind>(100));
-  EXPECT_EQ(decode(later.SerializeAsString()).error().code, Code::corruption);
+  EXPECT_EQ(decode_message(later.SerializeAsString()).error().code, Code::corruption);
 }
 
 TEST(Messages, WithAnUnknownErrorKeepItsText) {
@@ -131,7 +131,7 @@ TEST(Messages, WithAnUnknownErrorKeepItsText) {
   error.set_code("of_a_later_release");
   error.set_reason("of_a_later_release");
   error.set_message("the text");
-  const Error decoded = std::get<LeaderReply>(decode(later.SerializeAsString()).value().content).outcome.error();
+  const Error decoded = std::get<LeaderResponse>(decode_message(later.SerializeAsString()).value().content).result.error();
   EXPECT_EQ(decoded.code, Code::internal);
   EXPECT_EQ(decoded.message, "the text");
 }
@@ -140,21 +140,21 @@ TEST(Messages, MayHaveTheirPayloadAtTheEnd) {
   peer::Message kind, payload;
   kind.mutable_raft();
   payload.set_payload("bytes");
-  const DecodedMessage decoded = decode(kind.SerializeAsString() + payload.SerializeAsString()).value();
+  const DecodedMessage decoded = decode_message(kind.SerializeAsString() + payload.SerializeAsString()).value();
   EXPECT_EQ(std::get<RaftMessage>(decoded.content).bytes, "bytes");
 }
 
 TEST(Messages, ThatAreCutOffAreNotUnderstood) {
   const std::string whole = encode(LeaderRequest{.id = 1, .command = std::string(200, 'x')});
   for (std::size_t size = 0; size < whole.size(); ++size)
-    EXPECT_FALSE(decode(whole.substr(0, size))) << size;
+    EXPECT_FALSE(decode_message(whole.substr(0, size))) << size;
 }
 
 TEST(Messages, HaveNoTimesThatOverflow) {
-  EXPECT_FALSE(decode(encode(ProgressReport{.sent_at = SteadyTime::max()})));
-  EXPECT_FALSE(decode(encode(ProgressReport{.sent_after = SteadyTime::max()})));
+  EXPECT_FALSE(decode_message(encode(ProgressReport{.sent_at = SteadyTime::max()})));
+  EXPECT_FALSE(decode_message(encode(ProgressReport{.min_receiver_time = SteadyTime::max()})));
   constexpr auto kMax = SteadyTime::duration::max();
-  const DecodedMessage decoded = decode(encode(ProgressReport{.latencies = {.write = kMax, .apply = kMax}})).value();
+  const DecodedMessage decoded = decode_message(encode(ProgressReport{.latencies = {.write = kMax, .apply = kMax}})).value();
   const Latencies times = std::get<ProgressReport>(decoded.content).latencies;
   EXPECT_LT(std::max(times.write, times.apply), kMax / 1000);
 }

@@ -21,7 +21,7 @@ std::unexpected<Error> no_response_error(const NodeId& node) {
 }  // namespace
 
 PeerRpc::PeerRpc(NodeId self, SteadyTime::duration liveness_timeout, SendFunction send, std::uint64_t first_request_id)
-    : self_(std::move(self)), liveness_timeout_(liveness_timeout), send_(std::move(send)), next_id_(first_request_id) {}
+    : self_(std::move(self)), liveness_timeout_(liveness_timeout), send_(std::move(send)), next_request_id_(first_request_id) {}
 
 PeerRpc::~PeerRpc() = default;
 
@@ -35,10 +35,10 @@ void PeerRpc::set_handler(Log::QueryHandler handler) {
   handler_ = std::move(handler);
 }
 
-void PeerRpc::add(Call call) {
+void PeerRpc::enqueue_call(Call call) {
   const bool too_large = std::max(call.query.payload.size(), call.query.max_response_bytes) > PeerQuery::kMaxBytes;
-  if (too_large || calls_.size() >= kMaxPendingCalls) return call.on_response(no_response_error(call.query.to));
-  calls_.emplace(next_id_++, std::move(call));
+  if (too_large || calls_.size() >= kMaxPendingCalls) return call.on_response(no_response_error(call.query.target_node));
+  calls_.emplace(next_request_id_++, std::move(call));
 }
 
 void PeerRpc::drain_inbox() {
@@ -48,7 +48,7 @@ void PeerRpc::drain_inbox() {
     calls.swap(new_calls_);
   }
   for (Call& pending : calls)
-    add(std::move(pending));
+    enqueue_call(std::move(pending));
 }
 
 bool PeerRpc::is_alive(const NodeId& node, SteadyTime now) const {
@@ -58,33 +58,33 @@ bool PeerRpc::is_alive(const NodeId& node, SteadyTime now) const {
 
 NodeId PeerRpc::find_next_hop(const Call& call, const NodeId& leader, SteadyTime now) const {
   if (!call.sent_to.empty()) return is_alive(call.sent_to, now) ? call.sent_to : NodeId();
-  if (is_alive(call.query.to, now)) return call.query.to;
+  if (is_alive(call.query.target_node, now)) return call.query.target_node;
   return !call.relayed && is_alive(leader, now) ? leader : NodeId();
 }
 
-PeerRpc::CallMap::iterator PeerRpc::finish(CallMap::iterator call, std::optional<std::string> response) {
+PeerRpc::CallMap::iterator PeerRpc::finish_call(CallMap::iterator call, std::optional<std::string> response) {
   Call& done = call->second;
-  if (!done.sent_to.empty()) in_flight_[done.sent_to] -= done.reserved_bytes();
+  if (!done.sent_to.empty()) in_flight_bytes_[done.sent_to] -= done.reserved_bytes();
   if (response && response->size() <= done.query.max_response_bytes) {
     done.on_response(*std::move(response));
   } else {
-    done.on_response(no_response_error(done.query.to));
+    done.on_response(no_response_error(done.query.target_node));
   }
   return calls_.erase(call);
 }
 
-void PeerRpc::process(const NodeId& leader, SteadyTime now) {
+void PeerRpc::process_calls(const NodeId& leader, SteadyTime now) {
   drain_inbox();
   for (auto it = calls_.begin(); it != calls_.end();) {
     Call& call = it->second;
     const NodeId next = find_next_hop(call, leader, now);
     if (next.empty() || call.deadline <= now) {
-      it = finish(it, std::nullopt);
+      it = finish_call(it, std::nullopt);
       continue;
     }
-    if (call.sent_to.empty() && in_flight_[next] + call.reserved_bytes() <= kWindowBytes) {
+    if (call.sent_to.empty() && in_flight_bytes_[next] + call.reserved_bytes() <= kMaxInFlightBytes) {
       call.sent_to = next;
-      in_flight_[next] += call.reserved_bytes();
+      in_flight_bytes_[next] += call.reserved_bytes();
       send_(next, encode(QueryRequest{.id = it->first,
                                      .timeout = std::chrono::ceil<Log::Timeout>(call.deadline - now),
                                      .query = call.query}));
@@ -102,35 +102,35 @@ void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTim
   };
   const SteadyTime deadline = now + std::min(request.timeout, kMaxCallTimeout);
   if (request.query.origin_node.empty()) request.query.origin_node = from;
-  if (request.query.to != self_)
-    return add({.query = std::move(request.query), .deadline = deadline, .on_response = respond, .relayed = true});
+  if (request.query.target_node != self_)
+    return enqueue_call({.query = std::move(request.query), .deadline = deadline, .on_response = respond, .relayed = true});
 
   Log::QueryHandler handler;
   {
     const std::lock_guard lock(mutex_);
     handler = handler_;
   }
-  if (!handler || pending_queries_ >= kMaxPendingCalls || request.query.payload.size() > PeerQuery::kMaxBytes)
+  if (!handler || pending_query_count_ >= kMaxPendingCalls || request.query.payload.size() > PeerQuery::kMaxBytes)
     return respond(no_response_error(self_));
   if (!handler_pool_) handler_pool_ = std::make_unique<boost::asio::thread_pool>(1);
-  ++pending_queries_;
+  ++pending_query_count_;
   boost::asio::post(*handler_pool_,
                     [this, respond, deadline, handler = std::move(handler), query = std::move(request.query)] {
                       if (std::chrono::steady_clock::now() < deadline) respond(handler(query.origin_node, query.payload));
-                      --pending_queries_;
+                      --pending_query_count_;
                     });
 }
 
 void PeerRpc::handle_response(const NodeId& from, QueryResponse response) {
   const auto call = calls_.find(response.id);
-  if (call != calls_.end() && call->second.sent_to == from) finish(call, std::move(response.payload));
+  if (call != calls_.end() && call->second.sent_to == from) finish_call(call, std::move(response.payload));
 }
 
 void PeerRpc::stop() {
   handler_pool_.reset();  // waits for the running answer, and drops the others
   drain_inbox();
   while (!calls_.empty())
-    finish(calls_.begin(), std::nullopt);
+    finish_call(calls_.begin(), std::nullopt);
 }
 
 }  // namespace cc::consensus

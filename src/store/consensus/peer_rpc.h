@@ -30,7 +30,7 @@ namespace cc::consensus {
 
 class PeerRpc {
  public:
-  static constexpr std::size_t kWindowBytes = 2u << 20;  // bytes of questions and possible answers, for each connection
+  static constexpr std::size_t kMaxInFlightBytes = 2u << 20;  // bytes of questions and possible answers, for each connection
   static constexpr std::size_t kMaxPendingCalls = 1024;     // calls without an answer; the same for questions to this node
 
   using SendFunction = std::function<void(const NodeId& to, std::string bytes)>;  // any thread
@@ -49,7 +49,7 @@ class PeerRpc {
   void handle_response(const NodeId& from, QueryResponse response);
   // Called in each iteration of the loop: sends waiting calls, and fails those that are late or have no route.
   // `leader` may be empty.
-  void process(const NodeId& leader, SteadyTime now);
+  void process_calls(const NodeId& leader, SteadyTime now);
   // Fails all calls. Send and the responder are not called afterwards, unless there are new requests.
   void stop();
 
@@ -64,11 +64,11 @@ class PeerRpc {
   };
   using CallMap = std::map<std::uint64_t, Call>;  // by id, so the oldest comes first
 
-  void add(Call call);
+  void enqueue_call(Call call);
   void drain_inbox();
   bool is_alive(const NodeId& node, SteadyTime now) const;
   NodeId find_next_hop(const Call& call, const NodeId& leader, SteadyTime now) const;  // empty: there is none
-  CallMap::iterator finish(CallMap::iterator call, std::optional<std::string> response);
+  CallMap::iterator finish_call(CallMap::iterator call, std::optional<std::string> response);
 
   const NodeId self_;
   const SteadyTime::duration liveness_timeout_;
@@ -79,10 +79,10 @@ class PeerRpc {
   Log::QueryHandler handler_;     // guarded by mutex_
 
   CallMap calls_;
-  std::uint64_t next_id_;
+  std::uint64_t next_request_id_;
   std::map<NodeId, SteadyTime> last_contact_;
-  std::map<NodeId, std::size_t> in_flight_;              // Call::bytes() by Call::sent_to
-  std::atomic<std::size_t> pending_queries_ = 0;              // questions to this node
+  std::map<NodeId, std::size_t> in_flight_bytes_;              // Call::bytes() by Call::sent_to
+  std::atomic<std::size_t> pending_query_count_ = 0;              // questions to this node
   std::unique_ptr<boost::asio::thread_pool> handler_pool_;  // null until the first question
 };
 

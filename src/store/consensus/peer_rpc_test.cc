@@ -43,11 +43,11 @@ class PeerRpcTest : public testing::Test {
   }
   void run() {
     for (auto& [id, node] : nodes)
-      node.process(1, now);
+      node.process_calls(1, now);
   }
   const Outcome& send_query(int from, int to, std::size_t max = 100) {
     Outcome& outcome = outcomes.emplace_back();
-    nodes.at(from).call({.to = to, .payload = "x", .max_response_bytes = max}, now + kTimeout,
+    nodes.at(from).call({.target_node = to, .payload = "x", .max_response_bytes = max}, now + kTimeout,
                         [&outcome](Result<std::string> response) { outcome = std::move(response); });
     run();
     return outcome;
@@ -60,7 +60,7 @@ class PeerRpcTest : public testing::Test {
       Packet packet = std::move(wire.front());
       wire.pop_front();
       lock.unlock();
-      auto received = decode(std::move(packet.bytes));
+      auto received = decode_message(std::move(packet.bytes));
       if (auto* request = std::get_if<QueryRequest>(&received->content)) {
         nodes.at(packet.to).handle_request(packet.from, std::move(*request), now);
       } else {
@@ -131,7 +131,7 @@ TEST_F(PeerRpcTest, LimitTheBytesOnAConnection) {
   EXPECT_EQ(wait_for(send_query(2, 3, 5)), "failed") << "the answer is longer";
   for (int i = 0; i < 20; ++i)
     send_query(2, 3, PeerQuery::kMaxBytes - 1);
-  EXPECT_EQ(wire.size(), PeerRpc::kWindowBytes / PeerQuery::kMaxBytes);
+  EXPECT_EQ(wire.size(), PeerRpc::kMaxInFlightBytes / PeerQuery::kMaxBytes);
   for (std::size_t i = 1; i < outcomes.size(); ++i)
     EXPECT_EQ(wait_for(outcomes[i]), "3 answers x");
 }

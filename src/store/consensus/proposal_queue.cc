@@ -17,15 +17,15 @@ constexpr std::size_t kMaxBatchBytes = 1u << 20;
 }  // namespace
 
 bool is_definitely_not_applied(const Error& error) {
-  return error_details(error)["changed"] == false;
+  return parse_error_details(error)["changed"] == false;
 }
 
 Error to_unavailable_error(const Error& error) {
   return restore_error(Code::unavailable, error.reason, error.values, error.message);
 }
 
-Error with_outcome_details(Error error, bool in_doubt) {
-  error.details = in_doubt ? "" : kNotAppliedDetails;
+Error with_outcome_details(Error error, bool outcome_unknown) {
+  error.details_json = outcome_unknown ? "" : kNotAppliedErrorDetails;
   return error;
 }
 
@@ -36,25 +36,25 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
         Error(errors::CommandTooLarge{.size = format_size(command.size()), .limit = format_size(kMaxCommandBytes)});
   } else {
     Entry entry = make_framed_entry(command);  // not under the lock
-    const bool essential = accepts_essential_ && is_essential_(command);
+    const bool essential = full_disk_mode_ && is_allowed_on_full_disk_(command);
     const std::lock_guard lock(mutex_);
-    if (close_error_ && !(accepts_essential_ && essential)) {
+    if (close_error_ && !(full_disk_mode_ && essential)) {
       rejection = *close_error_;
-    } else if (bytes_ + command.size() > max_bytes_) {
+    } else if (pending_bytes_ + command.size() > max_bytes_) {
       rejection = Error(errors::TooManyUncommittedChanges{
-          .waiting = format_size(bytes_), .size = format_size(command.size()), .limit = format_size(max_bytes_)});
+          .waiting = format_size(pending_bytes_), .size = format_size(command.size()), .limit = format_size(max_bytes_)});
     } else {
       const bool first = waiting_.empty();
-      bytes_ += command.size();
-      ++stats_.proposals;
-      ++stats_.pending;
-      waiting_.push_back({.bytes = command.size(),
+      pending_bytes_ += command.size();
+      ++stats_.total_count;
+      ++stats_.pending_count;
+      waiting_.push_back({.size_bytes = command.size(),
                           .entry = std::move(entry),
                           .on_response = std::move(on_response),
                           .proposed_at = now,
                           .deadline = deadline,
                           .from_peer = from_peer,
-                          .essential = essential});
+                          .allowed_on_full_disk = essential});
       return first;
     }
   }
@@ -90,44 +90,44 @@ bool ProposalQueue::empty() const {
 void ProposalQueue::close(const Error& error) {
   const std::lock_guard lock(mutex_);
   close_error_ = error;
-  accepts_essential_ = false;
+  full_disk_mode_ = false;
 }
 
-void ProposalQueue::close_except_essential(const Error& error) {
+void ProposalQueue::enter_full_disk_mode(const Error& error) {
   {
     const std::lock_guard lock(mutex_);
     close_error_ = error;
-    accepts_essential_ = true;
+    full_disk_mode_ = true;
   }
-  reject_waiting(error, [](const Proposal& proposal) { return !proposal.essential; });
+  reject_waiting(error, [](const Proposal& proposal) { return !proposal.allowed_on_full_disk; });
 }
 
 void ProposalQueue::open() {
   const std::lock_guard lock(mutex_);
   close_error_.reset();
-  accepts_essential_ = false;
+  full_disk_mode_ = false;
 }
 
-void ProposalQueue::release(std::size_t count, std::uint64_t bytes) {
+void ProposalQueue::release_capacity(std::size_t count, std::uint64_t bytes) {
   const std::lock_guard lock(mutex_);
-  CHECK(count <= stats_.pending && bytes <= bytes_, count, stats_.pending, bytes, bytes_);
-  stats_.pending -= count;
-  bytes_ -= bytes;
+  CHECK(count <= stats_.pending_count && bytes <= pending_bytes_, count, stats_.pending_count, bytes, pending_bytes_);
+  stats_.pending_count -= count;
+  pending_bytes_ -= bytes;
 }
 
 void ProposalQueue::record_failures(std::uint64_t count) {
   const std::lock_guard lock(mutex_);
-  stats_.failed += count;
+  stats_.failed_count += count;
 }
 
 void ProposalQueue::reject(std::vector<Proposal> batch, const Error& error) {
   std::uint64_t bytes = 0;
   for (const Proposal& proposal : batch)
-    bytes += proposal.bytes;
-  release(batch.size(), bytes);
+    bytes += proposal.size_bytes;
+  release_capacity(batch.size(), bytes);
   record_failures(batch.size());
   for (Proposal& proposal : batch)
-    proposal.on_response(std::unexpected(with_outcome_details(error, proposal.in_doubt)), 0);
+    proposal.on_response(std::unexpected(with_outcome_details(error, proposal.outcome_unknown)), 0);
 }
 
 std::size_t ProposalQueue::reject_waiting(const Error& error, const std::function<bool(const Proposal&)>& predicate) {

@@ -32,7 +32,7 @@ Result<Log::EntryId> Log::read_last_entry_id(const Options& options) {
   TRY(const LogDirectory directory, open_existing(options));
   OfflineStorage storage(directory);
   TRY(const auto loaded, (*storage).load());
-  return last_entry_id(loaded.stored);
+  return last_entry_id(loaded.state);
 }
 
 Result<std::string> Log::read_recovery_code(const Options& options) {
@@ -46,19 +46,19 @@ Result<Log::EntryId> Log::force_new_cluster(const Options& options, PeerRecovery
   OfflineStorage storage(directory);
   TRY(const auto loaded, (*storage).load());
   MemberList new_members;
-  new_members.items.push_back({.id = directory.member_id(), .address = options.address, .node = options.node_id});
+  new_members.items.push_back({.id = directory.member_id(), .address = options.address, .node_id = options.node_id});
   if (peer_mode == PeerRecoveryMode::rejoin) {
-    TRY(InitialState latest, compute_initial_state(loaded.stored, directory.member_id(), last_entry_id(loaded.stored).index));
+    TRY(InitialRaftState latest, compute_initial_state(loaded.state, directory.member_id(), last_entry_id(loaded.state).index));
     for (Member& member : latest.members.items) {
-      if (member.node == options.node_id) continue;
+      if (member.node_id == options.node_id) continue;
       member.id = generate_member_id();  // no folder has it
-      if (member.membership == Membership::voter) member.membership = Membership::joining;
+      if (member.type == MemberType::voter) member.type = MemberType::joining;
       new_members.items.push_back(std::move(member));
     }
   }
   const auto list = std::make_shared<const std::string>(new_members.encode());
-  TRYV(storage.append({.term = loaded.stored.term, .kind = EntryKind::members, .bytes = *list, .owner = list}));
-  return last_entry_id(loaded.stored);
+  TRYV(storage.append({.term = loaded.state.term, .kind = EntryKind::membership, .bytes = *list, .bytes_owner = list}));
+  return last_entry_id(loaded.state);
 }
 
 }  // namespace cc::consensus

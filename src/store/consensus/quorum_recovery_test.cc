@@ -7,10 +7,10 @@ namespace cc::consensus {
 namespace {
 
 TEST_F(ClusterTest, LastNodeContinuesAlone) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 100);
-  expect_agreement();
+  expect_replicas_converge();
   for (NodeNumber id = 1; id <= 3; ++id)
     stop(id);
   const auto end = Log::read_last_entry_id(nodes[2].options);
@@ -29,16 +29,16 @@ TEST_F(ClusterTest, LastNodeContinuesAlone) {
 
 // The node joined late, and has received no entries since.
 TEST_F(ClusterTest, NodeWithOnlyASnapshotContinuesAlone) {
-  prepare_cluster(1);
-  nodes[1].options.snapshot_after_entries = 10;
+  configure_cluster(1);
+  nodes[1].options.snapshot_threshold_entries = 10;
   nodes[1].options.trailing_entries = 1;
   start(1);
   propose_many(log(wait_for_leader()), 0, 50);
   const std::string address = reserve_loopback_endpoint();
-  prepare_node(2, address).join = true;
+  configure_node(2, address).join_existing = true;
   start(2);
-  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node = 2, .address = address}));
-  expect_agreement();
+  ASSERT_TRUE(change_membership(1, {.kind = MembershipChange::Kind::add_observer, .node_id = 2, .address = address}));
+  expect_replicas_converge();
   stop(1);
   stop(2);
   ASSERT_TRUE(Log::force_new_cluster(nodes[2].options));
@@ -50,10 +50,10 @@ TEST_F(ClusterTest, NodeWithOnlyASnapshotContinuesAlone) {
 // Acknowledged commands are on a majority of the nodes. A separated leader may have more entries, but has acknowledged
 // none of them.
 TEST_F(ClusterTest, ComparesTheTermOfTheLastEntryBeforeTheLengthOfTheLog) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
   propose_many(log(wait_for_leader()), 0, 10);
-  expect_agreement();
+  expect_replicas_converge();
   NodeNumber alone = 0;
   std::vector<NodeNumber> others;
   std::vector<ResponseFuture> unacknowledged;
@@ -79,7 +79,7 @@ TEST_F(ClusterTest, ComparesTheTermOfTheLastEntryBeforeTheLengthOfTheLog) {
   for (const NodeNumber id : others)
     start(id);
   ASSERT_TRUE(propose_async(log(others[0]), "acknowledged").get());
-  expect_agreement();
+  expect_replicas_converge();
   for (const NodeNumber id : others)
     stop(id);
   const auto shorter = Log::read_last_entry_id(nodes[others[0]].options);
@@ -90,9 +90,9 @@ TEST_F(ClusterTest, ComparesTheTermOfTheLastEntryBeforeTheLengthOfTheLog) {
 }
 
 TEST_F(ClusterTest, EndOfTheLogIsReportedOnlyToItsOwnNode) {
-  prepare_cluster(3);
+  configure_cluster(3);
   start_all();
-  expect_agreement();
+  expect_replicas_converge();
   stop(2);
   Options options = nodes[2].options;
   options.node_id = 1;

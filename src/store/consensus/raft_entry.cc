@@ -21,11 +21,11 @@ std::string take_cc_bytes(cc_bytes bytes) {
 Result<cc_entry> from_disk_entry(const Entry& entry, Index index) {
   cc_entry out{.index = index, .term = entry.term, .kind = CC_COMMAND, .data = {}, .members = {}};
   if (entry.kind == EntryKind::barrier) return out;
-  out.data = to_cc_bytes(entry.bytes);
+  out.data = to_ffi_bytes(entry.bytes);
   if (parse_frame_type(entry.bytes) == FrameType::conf_change) {
-    TRY(const std::string_view change, frame_payload(entry.bytes));
+    TRY(const std::string_view change, parse_frame_payload(entry.bytes));
     out.kind = CC_MEMBERS;
-    out.data = to_cc_bytes(change);
+    out.data = to_ffi_bytes(change);
   }
   return out;
 }
@@ -39,20 +39,20 @@ Entry to_disk_entry(const cc_entry& entry) {
     framed.term = entry.term;
     return framed;
   }
-  if (data.empty()) return {.term = entry.term, .kind = EntryKind::barrier, .bytes = kBarrier, .owner = nullptr};
-  return {.term = entry.term, .kind = EntryKind::command, .bytes = data, .owner = nullptr};
+  if (data.empty()) return {.term = entry.term, .kind = EntryKind::barrier, .bytes = kBarrier, .bytes_owner = nullptr};
+  return {.term = entry.term, .kind = EntryKind::command, .bytes = data, .bytes_owner = nullptr};
 }
 
 Result<std::optional<MemberList>> decode_membership_entry(const Entry& entry) {
   if (entry.kind == EntryKind::barrier) return std::nullopt;
   std::string list;
-  if (entry.kind == EntryKind::members) {
+  if (entry.kind == EntryKind::membership) {
     list = entry.bytes;
   } else {
-    TRY(const std::string_view content, frame_payload(entry.bytes));
+    TRY(const std::string_view content, parse_frame_payload(entry.bytes));
     const std::optional<FrameType> frame = parse_frame_type(entry.bytes);
     if (frame == FrameType::command) return std::nullopt;
-    list = frame == FrameType::conf_change ? take_cc_bytes(cc_change_context(to_cc_bytes(content))) : std::string(content);
+    list = frame == FrameType::conf_change ? take_cc_bytes(cc_change_context(to_ffi_bytes(content))) : std::string(content);
   }
   TRY(MemberList members, MemberList::decode(list));
   return members;
@@ -62,7 +62,7 @@ std::string encode_conf_state(const MemberList& members) {
   std::vector<MemberId> voters;
   std::vector<MemberId> learners;
   for (const Member& member : members.items)
-    (member.membership == Membership::voter ? voters : learners).push_back(member.id);
+    (member.type == MemberType::voter ? voters : learners).push_back(member.id);
   return take_cc_bytes(cc_members(voters.data(), voters.size(), learners.data(), learners.size()));
 }
 
@@ -72,21 +72,21 @@ std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to
     if (to.find(member.id) == nullptr) changes.push_back({.kind = CC_REMOVE, .id = member.id});
   }
   for (const Member& member : to.items) {
-    const bool is_voter = member.membership == Membership::voter;
+    const bool is_voter = member.type == MemberType::voter;
     const Member* const before = from.find(member.id);
-    if (before != nullptr && (before->membership == Membership::voter) == is_voter) continue;
+    if (before != nullptr && (before->type == MemberType::voter) == is_voter) continue;
     changes.push_back({.kind = is_voter ? CC_ADD_VOTER : CC_ADD_LEARNER, .id = member.id});
   }
   return changes;
 }
 
-Result<InitialState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index) {
-  InitialState out{
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index) {
+  InitialRaftState out{
       .term = log.snapshot.term, .members = log.snapshot.members, .members_index = log.snapshot.members_index};
   const Index last = log.entries.empty() ? log.snapshot.index : log.first_index + log.entries.size() - 1;
   std::vector<std::pair<Index, MemberList>> lists{{log.snapshot.members_index, log.snapshot.members}};
   for (Index index = log.first_index; const Entry& entry : log.entries) {
-    if (entry.kind == EntryKind::members) {
+    if (entry.kind == EntryKind::membership) {
       // Committed, but not a change that raft-rs knows. Nodes that lack this entry get a snapshot.
       out.entries.clear();
       commit_index = std::max(commit_index, index);

@@ -14,7 +14,7 @@
 
 namespace cc::consensus {
 
-inline cc_bytes to_cc_bytes(std::string_view bytes) {
+inline cc_bytes to_ffi_bytes(std::string_view bytes) {
   return {bytes.data(), bytes.size()};
 }
 inline std::string_view to_string_view(cc_bytes bytes) {
@@ -33,7 +33,7 @@ std::string encode_conf_state(const MemberList& members);
 std::vector<cc_change> diff_members(const MemberList& from, const MemberList& to);
 
 // The state of a log on disk, for cc_raft_new().
-struct InitialState {
+struct InitialRaftState {
   Index commit_index = 0;  // everything up to here is known to be committed
   Term term = 0;        // of that entry
   MemberList members;      // after entry `commit_index`
@@ -42,6 +42,6 @@ struct InitialState {
 };
 // `commit_index`: an index that is known to be committed from elsewhere, such as the state machine. If this node is the
 // only voter in the last list of members, its whole log is committed: no entry can have been committed without it.
-Result<InitialState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index);
+Result<InitialRaftState> compute_initial_state(const LogStorage::PersistentState& log, MemberId self, Index commit_index);
 
 }  // namespace cc::consensus

@@ -18,23 +18,23 @@ MemberList make_voters(std::initializer_list<MemberId> ids) {
   MemberList members;
   for (const MemberId id : ids)
     members.items.push_back(
-        {.id = id, .address = fmt::format("10.0.0.{}:7848", id), .node = NodeId::from_unchecked(std::to_string(id))});
+        {.id = id, .address = fmt::format("10.0.0.{}:7848", id), .node_id = NodeId::from_unchecked(std::to_string(id))});
   return members;
 }
 
 Entry owned(Entry entry, std::string bytes) {
   const auto owner = std::make_shared<const std::string>(std::move(bytes));
   entry.bytes = *owner;
-  entry.owner = owner;
+  entry.bytes_owner = owner;
   return entry;
 }
 // The initial members, or those after a recovery.
 Entry list(const MemberList& members, Term term = 1) {
-  return owned({.term = term, .kind = EntryKind::members}, members.encode());
+  return owned({.term = term, .kind = EntryKind::membership}, members.encode());
 }
 Entry make_change_entry(const MemberList& from, const MemberList& to) {
   const std::vector<cc_change> changes = diff_members(from, to);
-  const cc_bytes data = cc_change_data(changes.data(), changes.size(), to_cc_bytes(to.encode()));
+  const cc_bytes data = cc_change_data(changes.data(), changes.size(), to_ffi_bytes(to.encode()));
   Entry entry = to_disk_entry({.index = 0, .term = 1, .kind = CC_MEMBERS, .data = data, .members = {}});
   cc_bytes_free(data);
   return entry;
@@ -45,7 +45,7 @@ Entry command(std::string_view text, Term term = 1) {
   return entry;
 }
 
-std::vector<std::uint64_t> entry_kinds(const InitialState& start) {
+std::vector<std::uint64_t> entry_kinds(const InitialRaftState& start) {
   std::vector<std::uint64_t> kinds;
   for (const cc_entry& entry : start.entries)
     kinds.push_back(entry.kind);
@@ -67,7 +67,7 @@ TEST(RestartPoint, InitialMembersKnowOnlyAppliedEntriesAsCommitted) {
 
 TEST(RestartPoint, OnlyVoterKnowsAllEntriesAsCommitted) {
   MemberList members = make_voters({1, 2});
-  members.items[1].membership = Membership::observer;
+  members.items[1].type = MemberType::observer;
   const LogStorage::PersistentState log{
       .entries = {list(make_voters({1})), command("a"), make_change_entry(make_voters({1}), members), command("b")}};
   const auto start = compute_initial_state(log, 1, kNothing);
@@ -90,7 +90,7 @@ TEST(RestartPoint, BeginsAfterTheMemberListOfARecovery) {
 TEST(RestartPoint, IgnoresACorrectedAddress) {
   MemberList moved = make_voters({1, 2, 3});
   moved.items[2].address = "10.0.0.33:7848";
-  const LogStorage::PersistentState log{.entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::members)}};
+  const LogStorage::PersistentState log{.entries = {list(make_voters({1, 2, 3})), make_framed_entry(moved.encode(), FrameType::membership)}};
   const auto start = compute_initial_state(log, 1, 2);
   ASSERT_TRUE(start);
   EXPECT_THAT(entry_kinds(*start), ElementsAre(CC_COMMAND));
@@ -136,7 +136,7 @@ TEST(RaftEntry, RoundTrips) {
 TEST(RaftEntry, RemovesMembersBeforeItAddsOthers) {
   MemberList next = make_voters({1, 2, 3});
   next.items[2].id = 30;
-  next.items[2].membership = Membership::joining;
+  next.items[2].type = MemberType::joining;
   const auto changes = diff_members(make_voters({1, 2, 3}), next);
   ASSERT_THAT(changes, SizeIs(2));
   EXPECT_EQ(changes[0].kind, CC_REMOVE);

@@ -27,17 +27,17 @@ constexpr int kSnapshotRetryTimeouts = 20;  // election timeouts until a snapsho
 }  // namespace
 
 RaftNode::RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options,
-                   LatencyMonitor& latency_monitor, Delegate& delegate, const EngineOptions& engine)
+                   LatencyMonitor& latency_monitor, Delegate& delegate, const RaftEngineOptions& engine_options)
     : clock_(clock),
       storage_(storage),
       snapshots_(snapshots),
       options_(options),
       latency_monitor_(latency_monitor),
       delegate_(delegate),
-      engine_(engine),
+      engine_options_(engine_options),
       self_(storage.member_id()),
       snapshotter_(clock, storage, snapshots, options, *this),
-      receiver_(storage, snapshots) {
+      snapshot_receiver_(storage, snapshots) {
   storage_.set_delegate(*this);
 }
 
@@ -45,7 +45,7 @@ RaftNode::RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snaps
 
 Result<> RaftNode::open(Index applied_index) {
   TRY(const bool exists, storage_.recover());
-  TRYV(snapshots_.prepare());
+  TRYV(snapshots_.initialize());
   if (!exists && applied_index > 0) {
     return fail(errors::StateWithoutLog{.folder = storage_.path().string()});
   }
@@ -53,7 +53,7 @@ Result<> RaftNode::open(Index applied_index) {
 }
 
 Result<> RaftNode::bootstrap(const MemberList& members) {
-  CHECK(empty(), last_index());
+  CHECK(is_log_empty(), last_index());
   TRYV(storage_.bootstrap(members));
   return load(0);
 }
@@ -63,25 +63,25 @@ Result<> RaftNode::load(Index applied_index) {
   SnapshotReference reference;
   // The snapshot may have the same fault as the state. As one without a file, it is neither restored nor offered to
   // others.
-  if (options_.fetch_state && applied_index == 0)
-    loaded.snapshot_reference = SnapshotReference{.applied = {.index = 1}, .in_place = true}.encode();
+  if (options_.fetch_state_from_peers && applied_index == 0)
+    loaded.snapshot_reference = SnapshotReference{.last_applied = {.index = 1}, .in_place = true}.encode();
   if (!loaded.snapshot_reference.empty()) {
     TRY(reference, SnapshotReference::decode(loaded.snapshot_reference));
-    missing_state_ = reference.in_place && applied_index < reference.applied.index;
+    missing_state_ = reference.in_place && applied_index < reference.last_applied.index;
     if (!reference.is_empty()) {
       if (!missing_state_) TRYV(delegate_.restore(reference, false));
       snapshots_.on_loaded(reference);
     }
   }
-  last_stored_index_ = loaded.stored.first_index + loaded.stored.entries.size() - 1;
+  last_stored_index_ = loaded.state.first_index + loaded.state.entries.size() - 1;
   TRY(const Index stored_commit, storage_.read_commit_index());
-  TRY(InitialState start, compute_initial_state(loaded.stored, self_, std::max(applied_index, stored_commit)));
-  SnapshotMetadata metadata = loaded.stored.snapshot;
+  TRY(InitialRaftState start, compute_initial_state(loaded.state, self_, std::max(applied_index, stored_commit)));
+  SnapshotMetadata metadata = loaded.state.snapshot;
   applied_ = {.index = metadata.index, .term = metadata.term};
   while (applied_.index < start.commit_index) {
-    const Entry& entry = loaded.stored.entries[applied_.index + 1 - loaded.stored.first_index];
+    const Entry& entry = loaded.state.entries[applied_.index + 1 - loaded.state.first_index];
     if (entry.kind == EntryKind::command && parse_frame_type(entry.bytes) == FrameType::command) {
-      TRY(const std::string_view command, frame_payload(entry.bytes));
+      TRY(const std::string_view command, parse_frame_payload(entry.bytes));
       if (!missing_state_) TRYV(delegate_.apply(applied_.index + 1, command));
     }
     this->mark_applied(applied_.index + 1, entry.term, entry.bytes.size());
@@ -91,10 +91,10 @@ Result<> RaftNode::load(Index applied_index) {
   if (missing_state_) {
     if (is_sole_voter()) {
       return fail(errors::StateBehindLogStart{
-          .folder = storage_.path().string(), .first = reference.applied.index, .applied = applied_index});
+          .folder = storage_.path().string(), .first = reference.last_applied.index, .applied = applied_index});
     }
-    log.error("the state is missing, or older than the beginning of the log; requesting it from another node",
-              {{"applied", applied_index}, {"needed", reference.applied.index}});
+    kLog.error("the state is missing, or older than the beginning of the log; requesting it from another node",
+              {{"applied", applied_index}, {"needed", reference.last_applied.index}});
   }
   // A single node sends its log to no other node, so committed entries stay on disk only. A node that joins gets a
   // snapshot.
@@ -109,26 +109,26 @@ Result<> RaftNode::load(Index applied_index) {
       .id = self_,
       .election_ticks = static_cast<std::uint64_t>(std::max<std::int64_t>(election_ticks, kHeartbeatTicks + 1)),
       .heartbeat_ticks = kHeartbeatTicks,
-      .message_bytes = engine_.max_message_bytes,
-      .messages_on_the_way = engine_.max_inflight_messages,
-      .proposed_bytes = engine_.max_message_bytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
-      .seed = engine_.seed};
+      .message_bytes = engine_options_.max_message_bytes,
+      .messages_on_the_way = engine_options_.max_inflight_messages,
+      .proposed_bytes = engine_options_.max_message_bytes + 2 * options_.max_pending_bytes,  // Proposals has a lower limit
+      .seed = engine_options_.seed};
   const std::string members = encode_conf_state(members_);
-  const cc_snapshot from{.index = start.commit_index, .term = start.term, .members = to_cc_bytes(members), .data = {}};
-  raft_.reset(cc_raft_new(&raft_options, loaded.stored.term, loaded.stored.vote, start.commit_index, &from, start.entries.data(),
+  const cc_snapshot from{.index = start.commit_index, .term = start.term, .members = to_ffi_bytes(members), .data = {}};
+  raft_.reset(cc_raft_new(&raft_options, loaded.state.term, loaded.state.voted_for, start.commit_index, &from, start.entries.data(),
                           start.entries.size()));
   if (raft_ == nullptr) {
     return fail(errors::RaftLogLacksEntries{.folder = storage_.path().string()});
   }
   // For nodes that lack the beginning of the log: until the first snapshot, this is the list of the initial members.
-  if (metadata.index == 0 && loaded.stored.first_index == 1 && !loaded.stored.entries.empty()) {
-    TRY(auto initial_members, decode_membership_entry(loaded.stored.entries.front()));
+  if (metadata.index == 0 && loaded.state.first_index == 1 && !loaded.state.entries.empty()) {
+    TRY(auto initial_members, decode_membership_entry(loaded.state.entries.front()));
     if (initial_members) metadata = {.index = 1, .term = 1, .members = *std::move(initial_members), .members_index = 1};
   }
   snapshotter_.on_loaded(metadata, reference);
   if (metadata.index > 0) compact(reference, 0);
   cc_raft_status(raft_.get(), &status_);
-  last_term_ = loaded.stored.entries.empty() ? metadata.term : loaded.stored.entries.back().term;
+  last_term_ = loaded.state.entries.empty() ? metadata.term : loaded.state.entries.back().term;
   if (is_sole_voter()) fail_on_error(cc_raft_campaign(raft_.get()));
   process_ready();
   if (failure_) return fail(*failure_);
@@ -138,13 +138,13 @@ Result<> RaftNode::load(Index applied_index) {
 void RaftNode::close() {
   closing_ = true;
   snapshotter_.close();
-  receiver_.close();
+  snapshot_receiver_.close();
   storage_.close();
 }
 
 void RaftNode::on_storage_closed() {
-  unpersisted_.clear();
-  latency_monitor_.reset_writes();
+  unpersisted_readies_.clear();
+  latency_monitor_.clear_pending_writes();
   delegate_.on_closed();
 }
 
@@ -202,20 +202,20 @@ void RaftNode::mark_alive(MemberId member) {
 }
 
 void RaftNode::step(MemberId from, std::string_view message) {
-  if (!is_running() || unpersisted_.size() >= kMaxUnpersistedReadies) return;
-  const bool was_empty = empty();
+  if (!is_running() || unpersisted_readies_.size() >= kMaxUnpersistedReadies) return;
+  const bool was_empty = is_log_empty();
   last_contacts_[from] = clock_.now();
-  fail_on_error(cc_raft_step(raft_.get(), from, to_cc_bytes(message)));
+  fail_on_error(cc_raft_step(raft_.get(), from, to_ffi_bytes(message)));
   process_ready();
   // Only messages that restart the election timeout show that the sender still leads: not one of an earlier term, or
   // its request for a pre-vote. should_defer_campaign() relies on both times beginning together.
   if (status_.leader == from && status_.election_elapsed == 0) last_leader_contact_ = last_contacts_[from];
-  if (was_empty && !empty())
-    log.info("this node joins the cluster", {{"by", delegate_.find_node_id(from).text()}, {"term", term()}});
+  if (was_empty && !is_log_empty())
+    kLog.info("this node joins the cluster", {{"by", delegate_.find_node_id(from).text()}, {"term", term()}});
 }
 
 bool RaftNode::is_allowed_from_observer(std::string_view message) const {
-  return is_running() && cc_raft_allows_from_observer(raft_.get(), to_cc_bytes(message));
+  return is_running() && cc_raft_allows_from_observer(raft_.get(), to_ffi_bytes(message));
 }
 
 void RaftNode::on_hello(MemberId member) {
@@ -226,7 +226,7 @@ void RaftNode::on_hello(MemberId member) {
 
 void RaftNode::on_peer_exited(MemberId member) {
   if (!is_running() || member == 0 || status_.leader != member || role() == Role::leader) return;
-  log.info("the leader closed its connections; a new leader will be elected",
+  kLog.info("the leader closed its connections; a new leader will be elected",
            {{"leader", find_node_id(member).text()}, {"term", term()}});
   if (!latency_monitor_.is_slow()) early_election_.emplace(members_, self_, member, options_, clock_.now());
   fail_on_error(cc_raft_forget_leader(raft_.get(), member));
@@ -291,9 +291,9 @@ void RaftNode::handle_ready(ReadyPtr ready) {
   if (ready->entries_n > 0) last_term_ = ready->entries[ready->entries_n - 1].term;
   if (ready->snapshot.index > 0) last_term_ = ready->snapshot.term;
   // Also one without entries waits for earlier writes: its responses may acknowledge them.
-  unpersisted_.push_back(std::move(ready));
-  if (persisting_count_ == 0 && unpersisted_.size() == 1 && unpersisted_.front()->entries_n == 0 &&
-      unpersisted_.front()->snapshot.index == 0)
+  unpersisted_readies_.push_back(std::move(ready));
+  if (persisting_count_ == 0 && unpersisted_readies_.size() == 1 && unpersisted_readies_.front()->entries_n == 0 &&
+      unpersisted_readies_.front()->snapshot.index == 0)
     advance_persisted(1);
 }
 
@@ -305,11 +305,11 @@ void RaftNode::send(const cc_message& message) {
 // --- the disk ---
 // One write at a time, with everything that has accumulated.
 void RaftNode::persist_ready() {
-  if (failure_ || closing_ || persisting_count_ > 0 || unpersisted_.empty() || storage_.is_appending()) return;
-  if (const cc_snapshot& snapshot = unpersisted_.front()->snapshot; snapshot.index > 0) return install_fetched_snapshot(snapshot);
+  if (failure_ || closing_ || persisting_count_ > 0 || unpersisted_readies_.empty() || storage_.is_appending()) return;
+  if (const cc_snapshot& snapshot = unpersisted_readies_.front()->snapshot; snapshot.index > 0) return install_fetched_snapshot(snapshot);
   std::vector<Entry> entries;
   std::size_t ready_count = 0;
-  for (const ReadyPtr& ready : unpersisted_) {
+  for (const ReadyPtr& ready : unpersisted_readies_) {
     if (ready->snapshot.index > 0 || entries.size() >= kMaxEntriesPerWrite) break;
     if (ready->entries_n > 0) {
       const Index first = ready->entries[0].index;
@@ -349,9 +349,9 @@ void RaftNode::append_to_disk(std::vector<Entry> entries) {
 
 // An error is left to the next append, which has someone to tell.
 void RaftNode::probe_disk() {
-  if (!is_running() || members_.items.size() < 2 || !latency_monitor_.should_probe()) return;
+  if (!is_running() || members_.items.size() < 2 || !latency_monitor_.should_probe_disk()) return;
   latency_monitor_.on_write_started(LatencyMonitor::WriteKind::probe, 0);
-  storage_.run_in_background([this] { static_cast<void>(storage_.probe()); }, [this] { latency_monitor_.on_write_finished(LatencyMonitor::WriteKind::probe); });
+  storage_.run_in_background([this] { static_cast<void>(storage_.probe_disk()); }, [this] { latency_monitor_.on_write_finished(LatencyMonitor::WriteKind::probe); });
 }
 
 void RaftNode::on_appended(Result<> result, std::chrono::nanoseconds elapsed) {
@@ -366,10 +366,10 @@ void RaftNode::on_appended(Result<> result, std::chrono::nanoseconds elapsed) {
 
 // Only now may the others learn of these entries: the leader commits by such responses.
 void RaftNode::advance_persisted(std::size_t ready_count) {
-  CHECK(ready_count <= unpersisted_.size(), ready_count, unpersisted_.size());
+  CHECK(ready_count <= unpersisted_readies_.size(), ready_count, unpersisted_readies_.size());
   for (; ready_count > 0 && !failure_ && !closing_; --ready_count) {
-    const ReadyPtr ready = std::move(unpersisted_.front());
-    unpersisted_.pop_front();
+    const ReadyPtr ready = std::move(unpersisted_readies_.front());
+    unpersisted_readies_.pop_front();
     for (const cc_message& message : std::span(ready->after, ready->after_n))
       send(message);
     fail_on_error(cc_raft_written(raft_.get(), ready->number));
@@ -388,7 +388,7 @@ void RaftNode::apply(const cc_entry& entry) {
       fail_on_error(std::unexpected(members.error()));
     }
   } else if (!data.empty()) {
-    const auto content = frame_payload(data);
+    const auto content = parse_frame_payload(data);
     if (!content) return fail_on_error(std::unexpected(content.error()));
     if (parse_frame_type(data) == FrameType::command) {
       if (!missing_state_) fail_on_error(delegate_.apply(entry.index, *content));
@@ -423,7 +423,7 @@ Index RaftNode::append(const std::vector<Proposal>& batch) {
   std::vector<cc_bytes> commands;
   commands.reserve(batch.size());
   for (const Proposal& proposal : batch)
-    commands.push_back(to_cc_bytes(proposal.entry.bytes));
+    commands.push_back(to_ffi_bytes(proposal.entry.bytes));
   const Index first = cc_raft_propose(raft_.get(), commands.data(), commands.size());
   process_ready();
   return first;
@@ -476,7 +476,7 @@ SteadyTime RaftNode::last_contact() const {
 NodeId RaftNode::find_node_id(MemberId id) const {
   if (id == 0) return {};
   const Member* const member = members_.find(id);
-  return member != nullptr ? member->node : delegate_.find_node_id(id);
+  return member != nullptr ? member->node_id : delegate_.find_node_id(id);
 }
 
 bool RaftNode::is_recently_active(MemberId member) const {
@@ -485,7 +485,7 @@ bool RaftNode::is_recently_active(MemberId member) const {
 }
 
 bool RaftNode::is_reachable(const NodeId& node) const {
-  const Member* const member = members_.find_node(node);
+  const Member* const member = members_.find_by_node_id(node);
   return member != nullptr && is_recently_active(member->id);
 }
 
@@ -506,11 +506,11 @@ void RaftNode::fill_status(Status& status) const {
   status.applied_index = applied_index();
   status.snapshot_index = snapshot_index();
   if (!std::ranges::equal(members_.items, status.members, [](const Member& a, const Status::MemberStatus& b) {
-        return a.node == b.id && a.address == b.address && a.membership == b.membership;
+        return a.node_id == b.id && a.address == b.address && a.type == b.type;
       })) {
     status.members.clear();
     for (const Member& member : members_.items)
-      status.members.push_back({.id = member.node, .address = member.address, .membership = member.membership});
+      status.members.push_back({.id = member.node_id, .address = member.address, .type = member.type});
   }
   const bool is_leader = status.role == Role::leader;
   for (std::size_t i = 0; i < members_.items.size(); ++i) {

@@ -38,7 +38,7 @@
 namespace cc::consensus {
 
 // See cc_raft_options. Only the simulation uses other values.
-struct EngineOptions {
+struct RaftEngineOptions {
   std::uint64_t max_message_bytes = 1u << 20;
   std::uint64_t max_inflight_messages = 256;
   std::uint64_t seed = 0;
@@ -71,14 +71,14 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
 
   // `storage` is new, and is used by this object only. It is opened by open(), and closed by close().
   RaftNode(const Clock& clock, LogStorage& storage, SnapshotStore& snapshots, const Options& options, LatencyMonitor& latency_monitor,
-           Delegate& delegate, const EngineOptions& engine);
+           Delegate& delegate, const RaftEngineOptions& engine_options);
   RaftNode(const RaftNode&) = delete;
 
   // Reads the log from disk and applies the entries that are known to be committed: all of them in a group of one.
   // `applied_index`: the last entry that the state machine has applied. After an error call close(). Without a log it is
-  // empty(), which is an error if the machine has applied anything.
+  // is_log_empty(), which is an error if the machine has applied anything.
   Result<> open(Index applied_index);
-  // Creates the log of a new group. requires: empty()
+  // Creates the log of a new group. requires: is_log_empty()
   Result<> bootstrap(const MemberList& members);
   void close();  // Delegate::on_closed() follows
 
@@ -94,7 +94,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // The process of this member has probably ended. If it was the leader, the voters elect another one without waiting
   // for the election timeout, unless a majority still hears from it.
   void on_peer_exited(MemberId member);
-  void on_snapshot_fetched(const Path& destination, Result<> result) { receiver_.on_fetched(destination, std::move(result)); }
+  void on_snapshot_fetched(const Path& destination, Result<> result) { snapshot_receiver_.on_fetched(destination, std::move(result)); }
   // Called in each turn: continues postponed work, and finishes close().
   void poll();
   // Called last in each turn: tells the others what is committed, and writes to disk.
@@ -104,7 +104,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   // Writes commands to the log as one batch, and returns the index of the first; 0: not possible now. Delegate::apply
   // follows for each, unless this node stops leading before. requires: can_accept_proposals()
   Index append(const std::vector<Proposal>& batch);
-  bool is_writing() const { return persisting_count_ > 0; }
+  bool is_persisting() const { return persisting_count_ > 0; }
   bool can_accept_proposals() const;
   // Returns the index of the entry with the change. unavailable while another change is in progress, or while no
   // voter with a state would be left.
@@ -135,10 +135,10 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   bool is_sole_voter() const { return members_.voter_count() == 1 && members_.is_voter(self_); }
   bool is_observer() const {
     const Member* const self = members_.find(self_);
-    return self != nullptr && self->membership == Membership::observer;
+    return self != nullptr && self->type == MemberType::observer;
   }
   // There is no log yet: this node waits for a leader to add it, or forms a group.
-  bool empty() const { return status_.last == 0; }
+  bool is_log_empty() const { return status_.last == 0; }
   bool is_bootstrapped() const { return status_.last > 1; }
   bool is_stale() const;                                  // it has not heard of any leader for an election timeout
   SteadyTime last_leader_contact() const { return last_leader_contact_; }  // the last sign of life of any leader
@@ -201,9 +201,9 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   NodeId find_node_id(MemberId member) const;
   bool is_recently_active(MemberId member) const;
   void campaign_early();
-  Result<Index> propose_members(const MemberList& next);
+  Result<Index> propose_members(const MemberList& new_members);
   void reconcile_voters();
-  Result<> continue_as_sole_voter(const MemberList& next);
+  Result<> continue_as_sole_voter(const MemberList& new_members);
 
   bool has_state(MemberId member) const;  // true for a member that has not reported anything
   void request_missing_state();
@@ -212,7 +212,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   void report_no_successor();
 
   bool is_writing_snapshot() const { return snapshotter_.is_busy() || storage_.is_saving_snapshot(); }
-  void take_snapshot_if_due(bool requested);
+  void take_snapshot_if_due(bool force);
   void compact(const SnapshotReference& reference, Index compact_index);
   void evict_entries_if_single_node();
   void step_fetched_snapshot();
@@ -225,14 +225,14 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
   const Options& options_;
   LatencyMonitor& latency_monitor_;
   Delegate& delegate_;
-  const EngineOptions engine_;
+  const RaftEngineOptions engine_options_;
   const MemberId self_;
   std::unique_ptr<cc_raft, RaftDeleter> raft_;
   cc_status status_{};  // as of the last process_ready()
   bool closing_ = false;
   std::optional<Error> failure_;
 
-  std::deque<ReadyPtr> unpersisted_;  // in order; the first `persisting_count_` are being written
+  std::deque<ReadyPtr> unpersisted_readies_;  // in order; the first `persisting_count_` are being written
   std::size_t persisting_count_ = 0;
   Index last_stored_index_ = 0;                   // the last entry that is on disk or being written
   Term last_term_ = 0;                  // term of the last entry
@@ -253,7 +253,7 @@ class RaftNode final : LogStorage::Delegate, Snapshotter::Delegate {
 
   std::uint64_t cached_entry_bytes_ = 0;  // of the entries that were applied since cc_raft_forget_applied()
   Snapshotter snapshotter_;
-  SnapshotReceiver receiver_;
+  SnapshotReceiver snapshot_receiver_;
   std::map<MemberId, SteadyTime> snapshot_offered_at_;  // when a snapshot was offered, by member
 
   bool missing_state_ = false;

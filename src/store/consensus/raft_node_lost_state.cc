@@ -32,7 +32,7 @@ void RaftNode::request_missing_state() {
     if (has_state(status_.leader)) static_cast<void>(cc_raft_request_snapshot(raft_.get()));
   } else if (const MemberId next = choose_successor(); next != 0) {
     no_successor_ = {};
-    log.info("this node has no state; transferring leadership", {{"to", find_node_id(next).text()}});
+    kLog.info("this node has no state; transferring leadership", {{"to", find_node_id(next).text()}});
     fail_on_error(cc_raft_transfer(raft_.get(), next));
   } else {
     report_no_successor();
@@ -47,7 +47,7 @@ MemberId RaftNode::choose_successor() {
   Index first = status_.first;
   for (const Member& member : members_.items) {
     cc_member progress{};
-    const bool can_lead = member.membership == Membership::voter && member.id != self_ &&
+    const bool can_lead = member.type == MemberType::voter && member.id != self_ &&
                           is_recently_active(member.id) && cc_raft_member(raft_.get(), member.id, &progress) &&
                           progress.match == status_.last;
     if (!can_lead) continue;
@@ -71,9 +71,9 @@ std::string RaftNode::no_successor_reason() const {
     if (!is_recently_active(member.id) || !has_state(member.id)) continue;
     cc_member progress{};
     if (status_.snapshot_wanted && cc_raft_member(raft_.get(), member.id, &progress) && progress.match + 1 < status_.first) {
-      too_old = member.node;
-    } else if (member.membership == Membership::observer) {
-      observer = member.node;
+      too_old = member.node_id;
+    } else if (member.type == MemberType::observer) {
+      observer = member.node_id;
     } else {
       return {};
     }
@@ -98,7 +98,7 @@ void RaftNode::report_no_successor() {
   if (no_successor_.term != term()) no_successor_ = {.term = term(), .since = clock_.now()};
   if (clock_.now() - no_successor_.since < options_.election_timeout) return;
   std::string reason = no_successor_reason();
-  if (!reason.empty() && reason != no_successor_.reason) log.error("changes are not possible", {{"reason", reason}});
+  if (!reason.empty() && reason != no_successor_.reason) kLog.error("changes are not possible", {{"reason", reason}});
   no_successor_.reason = std::move(reason);
 }
 

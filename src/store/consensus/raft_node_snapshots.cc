@@ -22,17 +22,17 @@ constexpr std::uint64_t kMaxSingleNodeCacheBytes = 2u << 20;
 // --- snapshots of this node ---
 
 bool RaftNode::take_snapshot() {
-  if (is_writing_snapshot() || receiver_.is_busy()) return false;
+  if (is_writing_snapshot() || snapshot_receiver_.is_busy()) return false;
   snapshots_.reset_backoff();
   take_snapshot_if_due(true);
   return true;
 }
 
-void RaftNode::take_snapshot_if_due(bool requested) {
-  if (is_writing_snapshot() || receiver_.is_busy() || failure_ || closing_ || missing_state_) return;
-  if (applied_.index < members_index_ || !snapshotter_.is_due(applied_.index, members_, requested)) return;
+void RaftNode::take_snapshot_if_due(bool force) {
+  if (is_writing_snapshot() || snapshot_receiver_.is_busy() || failure_ || closing_ || missing_state_) return;
+  if (applied_.index < members_index_ || !snapshotter_.is_due(applied_.index, members_, force)) return;
   snapshotter_.start({.index = applied_.index, .term = applied_.term, .members = members_, .members_index = members_index_},
-               requested);
+               force);
 }
 
 bool RaftNode::has_lagging_member(Index index) const {
@@ -46,9 +46,9 @@ bool RaftNode::has_lagging_member(Index index) const {
 }
 
 void RaftNode::on_snapshot_saved(Result<> result) {
-  if (receiver_.is_installing()) {
+  if (snapshot_receiver_.is_installing()) {
     if (closing_) return;
-    const SnapshotReceiver::InstalledSnapshot snapshot = receiver_.finish();
+    const SnapshotReceiver::InstalledSnapshot snapshot = snapshot_receiver_.finish_install();
     fail_on_error(result ? on_snapshot_installed(snapshot.metadata, snapshot.reference) : std::move(result));
     if (failure_) return;
     advance_persisted(1);
@@ -65,12 +65,12 @@ void RaftNode::on_snapshot_saved(Result<> result) {
 void RaftNode::compact(const SnapshotReference& reference, Index compact_index) {
   const SnapshotMetadata& metadata = snapshotter_.latest();
   MemberList self_only;
-  self_only.items.push_back({.id = self_, .membership = Membership::voter});
+  self_only.items.push_back({.id = self_, .type = MemberType::voter});
   const std::string members = encode_conf_state(reference.in_place ? self_only : metadata.members);
   const std::string offer =
       SnapshotMessage{.reference = reference, .members = metadata.members, .members_index = metadata.members_index}.encode();
   const cc_snapshot snapshot{
-      .index = metadata.index, .term = metadata.term, .members = to_cc_bytes(members), .data = to_cc_bytes(offer)};
+      .index = metadata.index, .term = metadata.term, .members = to_ffi_bytes(members), .data = to_ffi_bytes(offer)};
   fail_on_error(cc_raft_compact(raft_.get(), &snapshot, compact_index));
 }
 
@@ -86,31 +86,31 @@ void RaftNode::evict_entries_if_single_node() {
 // --- snapshots from the leader ---
 
 void RaftNode::receive_snapshot(MemberId from, std::string message) {
-  if (!is_running() || receiver_.is_busy()) return;  // the leader offers it again
+  if (!is_running() || snapshot_receiver_.is_busy()) return;  // the leader offers it again
   last_contacts_[from] = clock_.now();
   cc_snapshot snapshot{};
-  const auto offer = cc_message_snapshot(to_cc_bytes(message), &snapshot) ? SnapshotMessage::decode(to_string_view(snapshot.data))
+  const auto offer = cc_message_snapshot(to_ffi_bytes(message), &snapshot) ? SnapshotMessage::decode(to_string_view(snapshot.data))
                                                                       : Result<SnapshotMessage>(unknown_message_error());
   const NodeId node = delegate_.find_node_id(from);
   if (!offer) {
-    log.warn("a leader offers a snapshot that cannot be used", {{"node", node.text()}, {"reason", offer.error()}});
+    kLog.warn("a leader offers a snapshot that cannot be used", {{"node", node.text()}, {"reason", offer.error()}});
     return;
   }
   // raft-rs responds to the offer itself. The leader may not know which entries this node has.
   const bool is_redundant = missing_state_ ? snapshot.index < status_.commit : snapshot.index <= status_.commit;
   if (is_redundant || offer->reference.is_empty()) {
-    receiver_.start_without_file({.from = from, .message = std::move(message)}, offer->reference);
+    snapshot_receiver_.start_without_file({.sender = from, .message = std::move(message)}, offer->reference);
     return step_fetched_snapshot();
   }
-  const auto destination = receiver_.start_fetch({.from = from, .message = std::move(message)}, offer->reference);
+  const auto destination = snapshot_receiver_.start_fetch({.sender = from, .message = std::move(message)}, offer->reference);
   if (!destination) {
-    log.warn("cannot fetch a snapshot from the leader; this node stays behind",
+    kLog.warn("cannot fetch a snapshot from the leader; this node stays behind",
              {{"node", node.text()}, {"reason", destination.error()}});
     return;
   }
   const Member* leader = offer->members.find(from);
   if (const Member* newer = members_.find(from)) leader = newer;
-  log.info("fetching a snapshot from the leader",
+  kLog.info("fetching a snapshot from the leader",
            {{"node", node.text()}, {"index", snapshot.index}, {"bytes", offer->reference.size_bytes}});
   delegate_.fetch_snapshot({.id = node, .address = leader == nullptr ? "" : leader->address}, offer->reference, *destination);
 }
@@ -118,18 +118,18 @@ void RaftNode::receive_snapshot(MemberId from, std::string message) {
 // The file is here and verified before raft-rs learns of the snapshot, because it then discards the log at once.
 // Passes the snapshot to raft-rs, which decides whether it is still needed, and then returns it as work to be written.
 void RaftNode::step_fetched_snapshot() {
-  if (!receiver_.is_busy() || is_writing_snapshot()) return;
-  const auto offer = receiver_.take_verified_offer();
+  if (!snapshot_receiver_.is_busy() || is_writing_snapshot()) return;
+  const auto offer = snapshot_receiver_.take_verified_offer();
   if (!offer) return;
-  step(offer->from, offer->message);
-  if (std::ranges::none_of(unpersisted_, [](const ReadyPtr& ready) { return ready->snapshot.index > 0; })) receiver_.drop();
+  step(offer->sender, offer->message);
+  if (std::ranges::none_of(unpersisted_readies_, [](const ReadyPtr& ready) { return ready->snapshot.index > 0; })) snapshot_receiver_.abort_transfer();
 }
 
 void RaftNode::install_fetched_snapshot(const cc_snapshot& snapshot) {
   if (is_writing_snapshot()) return;
   const auto offer = SnapshotMessage::decode(to_string_view(snapshot.data));
   if (!offer) return fail_on_error(std::unexpected(offer.error()));
-  fail_on_error(receiver_.install({.index = snapshot.index,
+  fail_on_error(snapshot_receiver_.install({.index = snapshot.index,
                              .term = snapshot.term,
                              .members = offer->members,
                              .members_index = offer->members_index},

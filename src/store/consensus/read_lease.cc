@@ -20,13 +20,13 @@ constexpr std::chrono::seconds kWaiterFlagTtl{1};
 
 }  // namespace
 
-// --- PropagatedIndex ---
+// --- PropagationTracker ---
 
-void PropagatedIndex::when_reached(Index index, std::move_only_function<void()> callback) {
-  if (get() < index) {
+void PropagationTracker::notify_when_reached(Index index, std::move_only_function<void()> callback) {
+  if (propagated_index() < index) {
     const std::lock_guard lock(mutex_);
-    if (get() < index) {
-      waiting_.emplace(index, std::move(callback));
+    if (propagated_index() < index) {
+      waiters_.emplace(index, std::move(callback));
       had_waiters_ = true;
       if (std::exchange(should_wake_, false)) wake_();
       return;
@@ -35,23 +35,23 @@ void PropagatedIndex::when_reached(Index index, std::move_only_function<void()> 
   callback();
 }
 
-void PropagatedIndex::set(Index index) {
-  if (index == get()) return;
+void PropagationTracker::set_propagated_index(Index index) {
+  if (index == propagated_index()) return;
   std::vector<std::move_only_function<void()>> due;
   {
     const std::lock_guard lock(mutex_);
     index_.store(index, std::memory_order_release);
-    const auto later = waiting_.upper_bound(index);
-    for (auto it = waiting_.begin(); it != later; it = waiting_.erase(it))
+    const auto later = waiters_.upper_bound(index);
+    for (auto it = waiters_.begin(); it != later; it = waiters_.erase(it))
       due.push_back(std::move(it->second));
   }
   for (auto& callback : due)
     callback();
 }
 
-bool PropagatedIndex::take_waiter_flag(bool wake_for_next) {
+bool PropagationTracker::consume_had_waiters(bool wake_on_next_waiter) {
   const std::lock_guard lock(mutex_);
-  should_wake_ = wake_for_next;
+  should_wake_ = wake_on_next_waiter;
   return std::exchange(had_waiters_, false);
 }
 
@@ -67,7 +67,7 @@ SteadyTime::duration ReadLease::report_interval() const {
 }
 
 // Longer than a lease, by the age that a report may have, and by what the rates of two clocks may differ.
-SteadyTime::duration ReadLease::timeout() const {
+SteadyTime::duration ReadLease::peer_timeout() const {
   return lease_duration_.load() + 2 * report_interval();
 }
 
@@ -92,12 +92,12 @@ void ReadLease::on_report(const NodeId& from, const ProgressReport& report, Stea
   if (!connection.last_received) connection.last_sent = {};  // earlier reports may have been lost
   connection.last_received = report;
   connection.received_at = now;
-  connection.silent_for = {};
+  connection.idle_duration = {};
   // A time in the future was meant for an earlier process, on another machine.
-  if (report.sent_after > now) connection.last_received->sent_after = {};
+  if (report.min_receiver_time > now) connection.last_received->min_receiver_time = {};
   // The lease begins when the report was sent, not when it arrives: it may have been on its way for long.
-  if (link->second.is_voter && report.commit_index != 0 && connection.last_received->sent_after != SteadyTime{})
-    offered_leases_.push_back({.commit_index = report.commit_index, .starts_at = report.sent_after});
+  if (link->second.is_voter && report.commit_index != 0 && connection.last_received->min_receiver_time != SteadyTime{})
+    offered_leases_.push_back({.commit_index = report.commit_index, .starts_at = report.min_receiver_time});
 }
 
 void ReadLease::on_disconnected(const NodeId& node) {
@@ -116,9 +116,9 @@ const ProgressReport* ReadLease::recent_report(const NodeId& node) const {
 
 void ReadLease::update(const ReplicaState& state, SteadyTime now) {
   const SteadyTime::duration elapsed = std::min(now - std::exchange(updated_at_, now), report_interval());
-  if (!state.closed) {  // otherwise this node drops their reports
+  if (!state.log_closed) {  // otherwise this node drops their reports
     for (PeerState& link : peer_states_ | std::views::values)
-      link.connection.silent_for += elapsed;
+      link.connection.idle_duration += elapsed;
   }
   // The leader gets its lease as the others do: only with the entries. Its followers can commit and deliver what its
   // own disk has not written yet. It offers leases to them also while it lacks entries itself.
@@ -138,7 +138,7 @@ std::optional<SteadyTime> ReadLease::quorum_confirmed_at(Term term, SteadyTime n
   for (const auto& [same_site, is_voter, connection] : peer_states_ | std::views::values) {
     if (!is_voter) continue;
     ++voters;
-    if (connection.last_received && connection.last_received->follower_term == term) times.push_back(connection.last_received->sent_after);
+    if (connection.last_received && connection.last_received->follower_term == term) times.push_back(connection.last_received->min_receiver_time);
   }
   if (times.size() <= voters / 2) return std::nullopt;
   std::ranges::sort(times, std::ranges::greater());
@@ -154,7 +154,7 @@ void ReadLease::renew_lease(const ReplicaState& state, SteadyTime now) {
     if (!is_visible && now < starts_at + lease) break;
     if (is_visible) expires_at = std::max(expires_at, starts_at + lease);
   }
-  if (state.closed) expires_at = {};                            // the others no longer wait for this node
+  if (state.log_closed) expires_at = {};                            // the others no longer wait for this node
   if (peer_states_.empty() && state.is_leader) expires_at = SteadyTime::max();  // nothing is committed without this node
   // The others settle entries without a node whose lease has ended, or that is slow, until its next report reaches
   // them. It needs those entries, too. So it is current again only with a lease that begins after that.
@@ -169,8 +169,8 @@ void ReadLease::renew_lease(const ReplicaState& state, SteadyTime now) {
   lease_expires_at_ = expires_at;
   const SteadyTime current_until = expires_at - lease < resumes_at_ ? SteadyTime{} : expires_at;
   // A thread that sees the lease must also see the entries that were made visible before it.
-  current_until_.store(current_until, std::memory_order_release);
-  if (now < current_until) was_current_at_.store(now, std::memory_order_relaxed);
+  up_to_date_until_.store(current_until, std::memory_order_release);
+  if (now < current_until) last_up_to_date_at_.store(now, std::memory_order_relaxed);
 }
 
 // Each node that is not waited for knows that it is not current:
@@ -182,35 +182,35 @@ void ReadLease::advance_propagated_index(Index delivered_index, SteadyTime now) 
   if (std::ranges::none_of(peer_states_ | std::views::values, &PeerState::same_site)) {
     recent_deliveries_.clear();
     overdue_index_ = delivered_index;
-    return propagated_->set(PropagatedIndex::kUnbounded);
+    return propagation_tracker_->set_propagated_index(PropagationTracker::kUnbounded);
   }
   if (delivered_index > (recent_deliveries_.empty() ? overdue_index_ : recent_deliveries_.back().index))
     recent_deliveries_.push_back({.index = delivered_index, .delivered_at = now});
-  for (; !recent_deliveries_.empty() && now - recent_deliveries_.front().delivered_at >= timeout(); recent_deliveries_.pop_front())
+  for (; !recent_deliveries_.empty() && now - recent_deliveries_.front().delivered_at >= peer_timeout(); recent_deliveries_.pop_front())
     overdue_index_ = recent_deliveries_.front().index;
-  Index propagated = PropagatedIndex::kUnbounded;
+  Index propagated = PropagationTracker::kUnbounded;
   for (const auto& [same_site, is_voter, connection] : peer_states_ | std::views::values) {
     if (!same_site) continue;
     const auto& last_received = connection.last_received;
-    const bool is_awaited = is_active(connection) && last_received->delivered_index >= overdue_index_ && (last_received->is_current || !last_received->slow);
+    const bool is_awaited = is_active(connection) && last_received->delivered_index >= overdue_index_ && (last_received->is_up_to_date || !last_received->slow);
     // A node is left out only of what has been delivered so far. It may be back before the next delivery.
     propagated = std::min(propagated, is_awaited ? last_received->delivered_index : recent_deliveries_.empty() ? overdue_index_ : recent_deliveries_.back().index);
   }
-  propagated_->set(propagated);
+  propagation_tracker_->set_propagated_index(propagated);
 }
 
 void ReadLease::send_reports(const ReplicaState& state, Index commit_index, SteadyTime now) {
-  if (propagated_->take_waiter_flag(now >= has_waiters_until_)) has_waiters_until_ = now + kWaiterFlagTtl;
+  if (propagation_tracker_->consume_had_waiters(now >= has_waiters_until_)) has_waiters_until_ = now + kWaiterFlagTtl;
   const bool left_behind = is_left_behind(now);
   for (auto& [node, link] : peer_states_) {
     const bool follows = node == state.leader;
     if (!link.same_site && !state.is_leader && !follows && !(link.is_voter && state.is_voter)) continue;
-    auto& [last_received, received_at, silent_for, last_sent] = link.connection;
+    auto& [last_received, received_at, idle_duration, last_sent] = link.connection;
     ProgressReport next{.delivered_index = state.delivered_index,
                         .sent_at = now,
                         .follower_term = follows ? state.term : 0,
                         .commit_index = commit_index,
-                        .is_current = now < lease_expires_at_ && !lease_yielded_,
+                        .is_up_to_date = now < lease_expires_at_ && !lease_yielded_,
                         .has_waiters = link.same_site && now < has_waiters_until_,
                         .slow = state.slow,
                         .stalled = state.stalled,
@@ -218,10 +218,10 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
                         .latencies = state.latencies};
     // The receiver's clock has run for at least as long as this one since its report arrived. That is true enough only
     // for a short time.
-    if (last_received && now - received_at < timeout()) next.sent_after = last_received->sent_at + (now - received_at);
+    if (last_received && now - received_at < peer_timeout()) next.min_receiver_time = last_received->sent_at + (now - received_at);
     const bool is_awaited = last_received && last_received->has_waiters && last_sent.delivered_index < next.delivered_index;
-    const bool has_changed = (next.has_waiters && !last_sent.has_waiters) || next.is_current != last_sent.is_current ||
-                          (next.sent_after != SteadyTime{} && last_sent.sent_after == SteadyTime{}) ||
+    const bool has_changed = (next.has_waiters && !last_sent.has_waiters) || next.is_up_to_date != last_sent.is_up_to_date ||
+                          (next.min_receiver_time != SteadyTime{} && last_sent.min_receiver_time == SteadyTime{}) ||
                           (next.commit_index != 0 && last_sent.commit_index == 0) || next.follower_term > last_sent.follower_term ||
                           next.slow != last_sent.slow;
     if (!is_awaited && !has_changed && now - last_sent.sent_at < report_interval()) continue;
@@ -233,23 +233,23 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
 // --- any thread ---
 
 void ReadLease::record_report_arrival(const NodeId& from, const ProgressReport& report, SteadyTime now) {
-  if (!report.is_current) return;
+  if (!report.is_up_to_date) return;
   const std::lock_guard lock(site_mutex_);
   const auto peer = std::ranges::find(peers_, from, &PeerInfo::node);
   if (peer == peers_.end() || !peer->same_site) return;
-  if (now - site_current_at_ >= timeout()) site_current_since_ = now;
-  site_current_at_ = now;
+  if (now - site_up_to_date_at_ >= peer_timeout()) site_up_to_date_since_ = now;
+  site_up_to_date_at_ = now;
 }
 
-std::optional<SteadyTime::duration> ReadLease::time_behind_site(SteadyTime now) const {
-  if (now < current_until_.load(std::memory_order_relaxed)) return std::nullopt;
+std::optional<SteadyTime::duration> ReadLease::time_behind_site_peers(SteadyTime now) const {
+  if (now < up_to_date_until_.load(std::memory_order_relaxed)) return std::nullopt;
   const std::lock_guard lock(site_mutex_);
-  if (now - site_current_at_ >= timeout()) return std::nullopt;
-  return now - std::max(site_current_since_, was_current_at_.load(std::memory_order_relaxed));
+  if (now - site_up_to_date_at_ >= peer_timeout()) return std::nullopt;
+  return now - std::max(site_up_to_date_since_, last_up_to_date_at_.load(std::memory_order_relaxed));
 }
 
 bool ReadLease::is_left_behind(SteadyTime now) const {
-  return time_behind_site(now).value_or(SteadyTime::duration{}) > kLeasesUntilLeftBehind * lease_duration_.load();
+  return time_behind_site_peers(now).value_or(SteadyTime::duration{}) > kLeasesUntilLeftBehind * lease_duration_.load();
 }
 
 }  // namespace cc::consensus

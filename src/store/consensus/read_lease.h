@@ -28,10 +28,10 @@ struct ProgressReport {
   Index delivered_index = 0;
   SteadyTime sent_at{};  // by the sender's clock
   // The receiver's clock showed at least this when the report was sent. Zero: unknown.
-  SteadyTime sent_after{};
+  SteadyTime min_receiver_time{};
   Term follower_term = 0;     // the sender follows the receiver in this term; 0: it does not
   Index commit_index = 0;  // from a leader that a majority has confirmed within a lease: its commit index. Otherwise 0
-  bool is_current = false;
+  bool is_up_to_date = false;
   bool has_waiters = false;  // the sender has clients that wait: it wants a report after each delivery
   bool slow = false, stalled = false, left_behind = false;  // as in Status
   Latencies latencies{};                                        // LatencyMonitor::longest()
@@ -42,25 +42,25 @@ struct ProgressReport {
 };
 
 // The newest settled entry, and those who wait for a later one. Thread-safe; it may outlive the log.
-class PropagatedIndex {
+class PropagationTracker {
  public:
   static constexpr Index kUnbounded = std::numeric_limits<Index>::max();  // there is no node to wait for
 
   // `wake` asks for ReadLease::update() soon. It is not called after set(kUnbounded).
-  explicit PropagatedIndex(std::function<void()> wake) : wake_(std::move(wake)) {}
+  explicit PropagationTracker(std::function<void()> wake) : wake_(std::move(wake)) {}
 
-  Index get() const noexcept { return index_.load(std::memory_order_acquire); }
-  // Runs `callback` once: at once if `index` is settled, otherwise in set().
-  void when_reached(Index index, std::move_only_function<void()> callback);
-  void set(Index index);
-  // Whether anyone had to wait since the last call. `wake_for_next`: the next one who waits wakes the log thread.
-  bool take_waiter_flag(bool wake_for_next);
+  Index propagated_index() const noexcept { return index_.load(std::memory_order_acquire); }
+  // Runs `callback` once: at once if `index` is settled, otherwise in set_propagated_index().
+  void notify_when_reached(Index index, std::move_only_function<void()> callback);
+  void set_propagated_index(Index index);
+  // Whether anyone had to wait since the last call. `wake_on_next_waiter`: the next one who waits wakes the log thread.
+  bool consume_had_waiters(bool wake_on_next_waiter);
 
  private:
   std::atomic<Index> index_ = kUnbounded;
   std::mutex mutex_;  // guards the members below, and changes of index_
   const std::function<void()> wake_;
-  std::multimap<Index, std::move_only_function<void()>> waiting_;
+  std::multimap<Index, std::move_only_function<void()>> waiters_;
   bool had_waiters_ = false, should_wake_ = true;
 };
 
@@ -68,7 +68,7 @@ class PropagatedIndex {
 class ReadLease {
  public:
   using SendFunction = std::function<void(const NodeId& to, const ProgressReport& report)>;
-  ReadLease(std::shared_ptr<PropagatedIndex> propagated, SendFunction send) : propagated_(std::move(propagated)), send_(std::move(send)) {}
+  ReadLease(std::shared_ptr<PropagationTracker> propagation_tracker, SendFunction send) : propagation_tracker_(std::move(propagation_tracker)), send_(std::move(send)) {}
 
   // A site without voters is further from the leader, so its lease is longer.
   static SteadyTime::duration lease_duration(const Options& options, bool site_has_voters);
@@ -97,19 +97,19 @@ class ReadLease {
     Index commit_index = 0;  // on a leader that has committed an entry of its own term; otherwise 0
     bool slow = false, stalled = false;
     Latencies latencies{};
-    bool closed = false;  // its log is closed, and the others go on without it
+    bool log_closed = false;  // its log is closed, and the others go on without it
   };
   // In each turn, and at least twelve times in a lease: renews the lease, settles entries, and sends reports.
   void update(const ReplicaState& state, SteadyTime now);
 
   // --- any thread; also true while the log thread hangs, or the log is closed ---
-  bool is_current(const Clock& clock) const noexcept {
-    const SteadyTime expires_at = current_until_.load(std::memory_order_acquire);
+  bool is_up_to_date(const Clock& clock) const noexcept {
+    const SteadyTime expires_at = up_to_date_until_.load(std::memory_order_acquire);
     return expires_at == SteadyTime::max() || clock.now() < expires_at;
   }
   void record_report_arrival(const NodeId& from, const ProgressReport& report, SteadyTime now);  // before on_report()
   // This node is not current, and another node of its site is.
-  bool is_behind_site(SteadyTime now) const { return time_behind_site(now).has_value(); }
+  bool is_behind_site_peers(SteadyTime now) const { return time_behind_site_peers(now).has_value(); }
   bool is_left_behind(SteadyTime now) const;  // that has lasted for many leases
 
  private:
@@ -124,7 +124,7 @@ class ReadLease {
   struct Connection {
     std::optional<ProgressReport> last_received;  // the last one
     SteadyTime received_at{};
-    SteadyTime::duration silent_for{};  // without the time for which this thread has not run
+    SteadyTime::duration idle_duration{};  // without the time for which this thread has not run
     ProgressReport last_sent;
   };
   struct PeerState {
@@ -132,16 +132,16 @@ class ReadLease {
     Connection connection;
   };
 
-  bool is_active(const Connection& connection) const { return connection.last_received && connection.silent_for < timeout(); }
-  SteadyTime::duration timeout() const;
+  bool is_active(const Connection& connection) const { return connection.last_received && connection.idle_duration < peer_timeout(); }
+  SteadyTime::duration peer_timeout() const;
   SteadyTime::duration report_interval() const;
   std::optional<SteadyTime> quorum_confirmed_at(Term term, SteadyTime now) const;
   void renew_lease(const ReplicaState& state, SteadyTime now);
   void advance_propagated_index(Index delivered_index, SteadyTime now);
   void send_reports(const ReplicaState& state, Index commit_index, SteadyTime now);
-  std::optional<SteadyTime::duration> time_behind_site(SteadyTime now) const;
+  std::optional<SteadyTime::duration> time_behind_site_peers(SteadyTime now) const;
 
-  const std::shared_ptr<PropagatedIndex> propagated_;
+  const std::shared_ptr<PropagationTracker> propagation_tracker_;
   const SendFunction send_;
   std::vector<PeerInfo> peers_;
   std::map<NodeId, PeerState> peer_states_;
@@ -152,8 +152,8 @@ class ReadLease {
   SteadyTime lease_expires_at_{};
   SteadyTime resumes_at_{};            // leases that begin earlier do not make this node current
   bool lease_yielded_ = false;  // it is slow, and has given up its lease
-  std::atomic<SteadyTime> current_until_ = SteadyTime::max();
-  std::atomic<SteadyTime> was_current_at_ = SteadyTime{};
+  std::atomic<SteadyTime> up_to_date_until_ = SteadyTime::max();
+  std::atomic<SteadyTime> last_up_to_date_at_ = SteadyTime{};
 
   std::deque<Delivery> recent_deliveries_;  // this node's deliveries after `overdue_index_`, oldest first
   Index overdue_index_ = 0;            // delivered for so long that no node is waited for
@@ -161,7 +161,7 @@ class ReadLease {
 
   mutable std::mutex site_mutex_;  // guards the members below, and changes of peers_
   // Reports of current nodes of this site have arrived from the first time until the second, without a long pause.
-  SteadyTime site_current_since_{}, site_current_at_{};
+  SteadyTime site_up_to_date_since_{}, site_up_to_date_at_{};
 };
 
 }  // namespace cc::consensus

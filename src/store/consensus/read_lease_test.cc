@@ -22,7 +22,7 @@ class TwoSites : public testing::Test {
   static constexpr auto kTimeout = 700ms;  // of the voters' site
 
   struct Simulated {
-    std::shared_ptr<PropagatedIndex> propagated = std::make_shared<PropagatedIndex>([] {});
+    std::shared_ptr<PropagationTracker> propagated = std::make_shared<PropagationTracker>([] {});
     std::optional<ReadLease> read_lease;
     Index delivered = 1;
     bool hangs = false, slow = false, closed = false;
@@ -56,7 +56,7 @@ class TwoSites : public testing::Test {
   std::chrono::milliseconds delay(std::size_t from, std::size_t to) const {
     return nodes[from].link + nodes[to].link + (is_voter(from) == is_voter(to) ? 0ms : 100ms);
   }
-  bool current(std::size_t node) const { return nodes[node].read_lease->is_current(clock); }
+  bool current(std::size_t node) const { return nodes[node].read_lease->is_up_to_date(clock); }
 
   Index commit() {
     ++committed;
@@ -81,7 +81,7 @@ class TwoSites : public testing::Test {
     Simulated& node = nodes[self];
     for (std::size_t from = 0; from < kNodes; ++from) {
       for (auto& queue = node.reports[from]; !queue.empty() && queue.front().first <= clock.now(); queue.pop_front()) {
-        node.arrived.emplace_back(from, std::get<ProgressReport>(decode(queue.front().second).value().content));
+        node.arrived.emplace_back(from, std::get<ProgressReport>(decode_message(queue.front().second).value().content));
         node.read_lease->record_report_arrival(name(from), node.arrived.back().second, clock.now());
       }
     }
@@ -92,7 +92,7 @@ class TwoSites : public testing::Test {
     const SteadyTime now = clock.now();
     if (node.closed) {  // as in Replica, messages are dropped
       node.arrived.clear();
-      return node.read_lease->update({.closed = true}, now);
+      return node.read_lease->update({.log_closed = true}, now);
     }
     for (; !node.entries.empty() && node.entries.front().first <= now; node.entries.pop_front())
       node.delivered = node.entries.front().second;
@@ -116,7 +116,7 @@ class TwoSites : public testing::Test {
     for (; nodes[node].delivered < index; ++elapsed)
       pass(1ms);
     bool acknowledged = false;
-    nodes[node].propagated->when_reached(index, [&] { acknowledged = true; });
+    nodes[node].propagated->notify_when_reached(index, [&] { acknowledged = true; });
     const SteadyTime started_at = clock.now();
     while (!acknowledged)
       pass(1ms);
@@ -257,12 +257,12 @@ TEST_F(TwoSites, ReportsEachDeliveryOnlyToNodesThatWait) {
 }
 
 TEST(Settling, CostsASingleNodeNothing) {
-  const auto propagated = std::make_shared<PropagatedIndex>([] { FAIL(); });
+  const auto propagated = std::make_shared<PropagationTracker>([] { FAIL(); });
   ReadLease read_lease(propagated, [](const NodeId&, const ProgressReport&) { FAIL(); });
   const ManualClock clock;
   read_lease.update({.delivered_index = 7, .visible_index = 7, .is_leader = true, .is_voter = true, .term = 1, .commit_index = 7}, clock.now());
-  EXPECT_EQ(propagated->get(), PropagatedIndex::kUnbounded);
-  EXPECT_TRUE(read_lease.is_current(clock));
+  EXPECT_EQ(propagated->propagated_index(), PropagationTracker::kUnbounded);
+  EXPECT_TRUE(read_lease.is_up_to_date(clock));
 }
 
 TEST(Settling, LeaseSpansSeveralHeartbeatsAndIsShortDespiteALongElectionTimeout) {

@@ -24,11 +24,11 @@ Replica::Replica(Dependencies dependencies, Options options, StateMachine& state
     : clock_(dependencies.clock),
       disk_(dependencies.disk),
       wake_(std::move(dependencies.wake)),
-      engine_(dependencies.engine),
+      engine_options_(dependencies.engine_options),
       options_(std::move(options)),
       state_machine_(state_machine),
       callbacks_(std::move(callbacks)),
-      proposals_(options_.max_pending_bytes, [this](std::string_view command) { return state_machine_.is_essential(command); }),
+      proposals_(options_.max_pending_bytes, [this](std::string_view command) { return state_machine_.is_allowed_on_full_disk(command); }),
       router_(
           proposals_, pipeline_, [this](const NodeId& to, std::string bytes) { send(to, std::move(bytes)); },
           dependencies.first_request_id),
@@ -49,7 +49,7 @@ void Replica::propose(std::string_view command, Log::Timeout timeout, Log::Respo
   if (proposals_.enqueue(command, now, now + timeout, false, defer_until_propagated(std::move(on_response)))) wake_();
 }
 
-void Replica::forward(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response) {
+void Replica::forward_request(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response) {
   const SteadyTime now = clock_.now();
   if (auto error = hung_disk_error(now)) return on_response(std::unexpected(with_outcome_details(*std::move(error), false)));
   router_.forwarder().enqueue(std::move(request), now + timeout, defer_until_propagated(std::move(on_response)));
@@ -57,9 +57,9 @@ void Replica::forward(std::string request, Log::Timeout timeout, Log::ResponseCa
 }
 
 RequestForwarder::ResponseCallback Replica::defer_until_propagated(Log::ResponseCallback on_response) const {
-  return [on_response = std::move(on_response), propagated = propagated_](Result<std::string> outcome, Index index) mutable {
-    if (!outcome || index <= propagated->get()) return on_response(std::move(outcome));
-    propagated->when_reached(
+  return [on_response = std::move(on_response), propagated = propagation_tracker_](Result<std::string> outcome, Index index) mutable {
+    if (!outcome || index <= propagated->propagated_index()) return on_response(std::move(outcome));
+    propagated->notify_when_reached(
         index, [on_response = std::move(on_response), outcome = std::move(outcome)]() mutable { on_response(std::move(outcome)); });
   };
 }
@@ -86,7 +86,7 @@ void Replica::query_peer(PeerQuery query, Log::Timeout timeout, Log::ResponseCal
 }
 
 void Replica::flush(Log::DoneCallback callback) {
-  pipeline_.when_flushed(std::move(callback));
+  pipeline_.notify_when_flushed(std::move(callback));
   wake_();
 }
 
@@ -111,8 +111,8 @@ SteadyTime Replica::poll() {
   if (raft_) raft_->poll();
   const SteadyTime now = clock_.now();
   if (now >= reopen_at_ && !stopping_) reopen();
-  if (now >= next_periodic_check_) run_periodic_checks();
-  if (now >= next_tick_) tick(now);
+  if (now >= next_periodic_check_at_) run_periodic_checks();
+  if (now >= next_tick_at_) tick(now);
   if (phase_ == Phase::open) {
     update_role();
     if (is_running()) handle_requests(now);
@@ -127,17 +127,17 @@ SteadyTime Replica::poll() {
   }
   record_long_apply();
   publish_status();
-  peer_rpc_.process(status_.leader_id, clock_.now());
+  peer_rpc_.process_calls(status_.leader_id, clock_.now());
   // During a long turn, a node that was left out may have reported that it is back. That is read first.
   lease_update_due_ = network_ != nullptr && clock_.now() - now >= kLongPollThreshold;
   if (network_ != nullptr && !lease_update_due_) update_read_lease();
   if (pipeline_.is_flushed()) {
-    pipeline_.notify_flushed({});
+    pipeline_.complete_flush_waiters({});
   } else if (phase_ != Phase::open) {
-    pipeline_.notify_flushed(fail(error_));
+    pipeline_.complete_flush_waiters(fail(error_));
   }
   finish_close();
-  return lease_update_due_ ? now : std::min({next_tick_, next_periodic_check_, reopen_at_, pipeline_.commit_deadline()});
+  return lease_update_due_ ? now : std::min({next_tick_at_, next_periodic_check_at_, reopen_at_, pipeline_.commit_deadline()});
 }
 
 // Ticks that were missed are not made up for: a thread that has not run has not listened either.
@@ -145,14 +145,14 @@ void Replica::tick(SteadyTime now) {
   // A node that stays alone has no heartbeats: its ticks only check deadlines.
   const SteadyTime::duration interval =
       options_.secret.empty() ? options_.heartbeat_interval : RaftNode::tick_interval(options_);
-  next_tick_ = (now - next_tick_ < interval ? next_tick_ : now) + interval;
-  router_.expire(now);
-  pipeline_.expire(now);
+  next_tick_at_ = (now - next_tick_at_ < interval ? next_tick_at_ : now) + interval;
+  router_.expire_requests(now);
+  pipeline_.expire_waiters(now);
   if (!is_running()) return;
   bootstrap_or_join();
-  if (!raft_->empty()) discovery_.clear_wait_reason();
+  if (!raft_->is_log_empty()) discovery_.clear_wait_reason();
   record_voters(now);
-  keep_applying_peers_alive(now);
+  mark_busy_peers_alive(now);
   compare_latencies();
   raft_->tick();
   transfer_leadership_if_slow(now);
@@ -169,17 +169,17 @@ void Replica::tick(SteadyTime now) {
 
 void Replica::handle_requests(SteadyTime now) {
   if (snapshot_requested_ && raft_->take_snapshot()) snapshot_requested_ = false;
-  if (rejecting_proposals_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_writing())) check_disk_space();
+  if (rejecting_proposals_ || (role_ == Role::leader && !proposals_.empty() && !raft_->is_persisting())) check_disk_space();
   catch_up_.update(*raft_,
-                  {.reaches_voter = discovery_.can_reach_voter(raft_->members()),
-                   .reaches_quorum = discovery_.can_reach_quorum(raft_->members()),
-                   .has_lease = read_lease_.is_current(clock_)},
+                  {.can_reach_voter = discovery_.can_reach_voter(raft_->members()),
+                   .can_reach_quorum = discovery_.can_reach_quorum(raft_->members()),
+                   .has_lease = read_lease_.is_up_to_date(clock_)},
                   now);
   // First: callers that router_ answers expect the current status.
   if (raft_->leader() != status_.leader_id || raft_->members_index() != published_members_index_) publish_status();
   fail_fast_if_unavailable(now);
   // While changes are refused, only essential ones wait.
-  router_.process(*raft_, !disk_full_ || accepts_essential_, now);
+  router_.process_requests(*raft_, !disk_full_ || full_disk_mode_, now);
   raft_->flush();
 }
 
@@ -191,8 +191,8 @@ Result<> Replica::apply(Index index, std::string_view command) {
 }
 
 void Replica::apply_committed() {
-  pipeline_.advance_to(raft_->applied_index());
-  Result<> result = pipeline_.deliver();
+  pipeline_.advance_processed_index(raft_->applied_index());
+  Result<> result = pipeline_.apply_and_deliver();
   if (result && (pipeline_.commit_deadline() <= clock_.now() || pipeline_.is_flush_requested())) result = pipeline_.commit();
   if (!result) on_failure(std::move(result).error());
 }
@@ -207,9 +207,9 @@ void Replica::update_role() {
   const Role role = raft_->role();
   if (role == role_) return;
   const Role before = std::exchange(role_, role);
-  log.info("role changed", {{"role", to_string(role)}, {"term", raft_->term()}, {"leader", raft_->leader().text()}});
+  kLog.info("role changed", {{"role", to_string(role)}, {"term", raft_->term()}, {"leader", raft_->leader().text()}});
   if (role == Role::leader) {
-    ++elections_;
+    ++election_count_;
     transfer_attempts_ = {};
     callbacks_.on_leadership_changed(true, raft_->term());
   } else if (before == Role::leader) {
@@ -236,7 +236,7 @@ void Replica::update_read_lease() {
     state.commit_index = last_progress_.commit_index;
     state.is_leader = state.is_voter = true;
   } else {
-    state.closed = true;
+    state.log_closed = true;
   }
   read_lease_.update(state, now);
 }
@@ -257,7 +257,7 @@ Result<> Replica::open() {
   return opened;
 }
 
-void Replica::connect(Network& network) {
+void Replica::attach_network(Network& network) {
   network_ = &network;
   tick(clock_.now());
   publish_status();
@@ -269,12 +269,12 @@ Result<> Replica::open_raft() {
   pipeline_.reset();
   storage_ = disk_.open_log();
   RaftNode::Delegate& owner = *this;
-  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, latency_monitor_, owner, engine_);
+  raft_ = std::make_unique<RaftNode>(clock_, *storage_, disk_.snapshots(), options_, latency_monitor_, owner, engine_options_);
   TRYV(raft_->open(pipeline_.applied_index()));
-  if (raft_->empty() && options_.secret.empty() && !options_.join && !options_.restore_from_backup) {
+  if (raft_->is_log_empty() && options_.secret.empty() && !options_.join_existing && !options_.restore_from_backup) {
     TRYV(raft_->bootstrap(evaluate_bootstrap(options_, disk_.member_id(), {}).members));
   }
-  if (!raft_->empty()) TRYV(pipeline_.check_state_matches_log(raft_->snapshot_index(), raft_->last_index(), raft_->is_sole_voter()));
+  if (!raft_->is_log_empty()) TRYV(pipeline_.check_state_matches_log(raft_->snapshot_index(), raft_->last_index(), raft_->is_sole_voter()));
   TRYV(pipeline_.commit());
   failure_count_ = 0;
   phase_ = Phase::open;
@@ -292,8 +292,8 @@ Result<> Replica::check_members() const {
     return fail(errors::RaftSecretNeededByMember{.members = format_members(members)});
   }
   for (const Peer& peer : options_.peers) {
-    if (members.empty() || members.find_node(peer.id) != nullptr) continue;
-    log.warn(
+    if (members.empty() || members.find_by_node_id(peer.id) != nullptr) continue;
+    kLog.warn(
         "raft.peers has a node that is not a member; the setting is only used to form a new cluster. To add the node: "
         "config-center cluster add",
         {{"node", peer.id.text()}, {"address", peer.address}, {"group", format_members(members)}});
@@ -310,10 +310,10 @@ void Replica::start_close(Error error) {
   if (role_ == Role::leader) callbacks_.on_leadership_changed(false, raft_->term());
   role_ = Role::unavailable;
   last_progress_.commit_index = std::max(last_progress_.commit_index, raft_->commit_index());
-  disk_full_ = rejecting_proposals_ = accepts_essential_ = false;
+  disk_full_ = rejecting_proposals_ = full_disk_mode_ = false;
   router_.reject_all(error_);
   const std::size_t lost = pipeline_.roll_back(error_) + proposals_.reject_waiting(error_);
-  if (!stopping_) log.error("the log failed; it will be reopened", {{"error", error}, {"lost", lost}});
+  if (!stopping_) kLog.error("the log failed; it will be reopened", {{"error", error}, {"lost", lost}});
   on_failure(std::move(error));
   raft_->close();
   publish_status();
@@ -321,7 +321,7 @@ void Replica::start_close(Error error) {
 
 void Replica::finish_close() {
   if (phase_ == Phase::closing) raft_->poll();
-  if (std::exchange(closed_, false)) {
+  if (std::exchange(raft_closed_, false)) {
     raft_.reset();
     storage_.reset();
     phase_ = Phase::closed;
@@ -329,16 +329,16 @@ void Replica::finish_close() {
     reopen_at_ = clock_.now() + options_.reopen_delay * (1u << std::min(failure_count_ - 1, kMaxDoublings));
   }
   if (!stopping_ || phase_ != Phase::closed) return;
-  phase_ = Phase::is_stopped;
+  phase_ = Phase::stopped;
   router_.reject_all(shutdown_error());
   peer_rpc_.stop();
-  propagated_->set(PropagatedIndex::kUnbounded);
+  propagation_tracker_->set_propagated_index(PropagationTracker::kUnbounded);
 }
 
 void Replica::reopen() {
   reopen_at_ = SteadyTime::max();
   if (auto opened = open_raft(); opened) {
-    log.info("reopened the log", {{"last", raft_->last_index()}});
+    kLog.info("reopened the log", {{"last", raft_->last_index()}});
   } else {
     start_close(opened.error());
   }

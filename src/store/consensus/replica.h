@@ -55,7 +55,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
     Disk& disk;
     std::function<void()> wake;  // any thread: asks for poll() soon
     std::uint64_t first_request_id = 0;  // of requests to other nodes. It must differ widely between all processes
-    EngineOptions engine{};
+    RaftEngineOptions engine_options{};
   };
   Replica(Dependencies dependencies, Options options, StateMachine& state_machine, LogCallbacks callbacks);
 
@@ -64,10 +64,10 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   Result<> open();
   NodeInfo node_info() { return discovery_.local_info(raft_.get()); }
   // `network` reports to this object, and must exist until is_stopped(). Without one the node stays alone.
-  void connect(Network& network);
+  void attach_network(Network& network);
   // Does all that is due. Returns when to call it again, unless Dependencies::wake or a write of the disk comes first.
   SteadyTime poll();
-  bool is_stopped() const { return phase_ == Phase::is_stopped; }  // all requests are answered; it may be destroyed
+  bool is_stopped() const { return phase_ == Phase::stopped; }  // all requests are answered; it may be destroyed
   const RaftNode* raft() const { return is_open() ? raft_.get() : nullptr; }
   const std::optional<Error>& failure() const { return failure_; }  // why the log is not open
 
@@ -78,17 +78,17 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void change_membership(MembershipChange change, Log::Timeout timeout, Log::DoneCallback callback);
   void query_peer(PeerQuery query, Log::Timeout timeout, Log::ResponseCallback on_response);
   void set_query_handler(Log::QueryHandler handler) { peer_rpc_.set_handler(std::move(handler)); }
-  void forward(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response);
+  void forward_request(std::string request, Log::Timeout timeout, Log::ResponseCallback on_response);
   void set_forward_handler(Log::ForwardHandler handler) { router_.forwarder().set_handler(std::move(handler)); }
-  std::string origin_suffix() const { return state_machine_.origin_suffix(options_.node_id); }
+  std::string proposer_suffix() const { return state_machine_.encode_proposer_suffix(options_.node_id); }
   bool is_observer() const noexcept { return options_.observer_only || is_observer_.load(std::memory_order_relaxed); }
   void flush(Log::DoneCallback callback);
   bool is_flushed() const { return pipeline_.is_flushed(); }
   void request_snapshot();
-  bool is_stale() const noexcept { return stale_.load(std::memory_order_relaxed) || !read_lease_.is_current(clock_); }
+  bool is_stale() const noexcept { return stale_.load(std::memory_order_relaxed) || !read_lease_.is_up_to_date(clock_); }
   bool is_single_node() const noexcept { return single_node_.load(std::memory_order_relaxed); }
   Index delivered_index() const noexcept { return pipeline_.delivered_index(); }
-  PropagatedIndex& propagated_index() const noexcept { return *propagated_; }
+  PropagationTracker& propagation_tracker() const noexcept { return *propagation_tracker_; }
   Status status() const;
   const Options& options() const { return options_; }
 
@@ -101,7 +101,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void on_rejected(const Peer& peer, const Error& error) override;
 
  private:
-  enum class Phase { closed, open, closing, is_stopped };
+  enum class Phase { closed, open, closing, stopped };
 
   // RaftNode::Delegate
   Result<> apply(Index index, std::string_view command) override;
@@ -112,12 +112,12 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void on_failure(Error error) override {
     if (!failure_) failure_ = std::move(error);
   }
-  void on_closed() override { closed_ = true; }
+  void on_closed() override { raft_closed_ = true; }
   void on_snapshot_taken() override {
     ++snapshots_taken_;
     run_periodic_checks();
   }
-  void on_entries_written(std::chrono::nanoseconds elapsed) override { callbacks_.on_written(elapsed); }
+  void on_entries_written(std::chrono::nanoseconds elapsed) override { callbacks_.on_entries_written(elapsed); }
   void send(MemberId to, const cc_message& message) override {
     if (const NodeId node = find_node_id(to); !node.empty()) send(node, encode(message));
   }
@@ -164,7 +164,7 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   bool admit_message(const NodeId& from, DecodedMessage& decoded);
   // `bytes` gets the command to which the request refers afterwards.
   Result<> restrict_observer_request(const NodeId& from, LeaderRequest& request, std::shared_ptr<const std::string>& bytes);
-  void warn_about_untrusted(const NodeId& from);
+  void warn_about_untrusted_peer(const NodeId& from);
   void record_voters(SteadyTime now);
   void broadcast_voters(SteadyTime now);
 
@@ -172,18 +172,18 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   void compare_latencies();
   void transfer_leadership_if_slow(SteadyTime now);
   void record_long_apply();
-  void keep_applying_peers_alive(SteadyTime now);
+  void mark_busy_peers_alive(SteadyTime now);
   std::optional<Error> hung_disk_error(SteadyTime now) const;  // any thread
   void fail_fast_if_unavailable(SteadyTime now);
   void check_disk_space();
-  void transfer_for_disk_space();
+  void transfer_leadership_for_full_disk();
   void run_periodic_checks();
   void publish_status();
 
   const Clock& clock_;
   Disk& disk_;
   const std::function<void()> wake_;
-  const EngineOptions engine_;
+  const RaftEngineOptions engine_options_;
   const Options options_;
   StateMachine& state_machine_;
   const LogCallbacks callbacks_;
@@ -195,8 +195,8 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   CommitPipeline pipeline_{clock_, latency_monitor_, options_.directory, disk_.snapshots(), state_machine_, proposals_, callbacks_};
   RequestRouter router_;
   PeerRpc peer_rpc_;
-  const std::shared_ptr<PropagatedIndex> propagated_ = std::make_shared<PropagatedIndex>(wake_);
-  ReadLease read_lease_{propagated_, [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
+  const std::shared_ptr<PropagationTracker> propagation_tracker_ = std::make_shared<PropagationTracker>(wake_);
+  ReadLease read_lease_{propagation_tracker_, [this](const NodeId& to, const ProgressReport& report) { send(to, encode(report)); }};
 
   std::atomic<bool> stopping_ = false, snapshot_requested_ = false;
   std::atomic<bool> stale_ = true, single_node_ = false, is_observer_ = false;
@@ -216,10 +216,10 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   std::unique_ptr<RaftNode> raft_;
 
   Phase phase_ = Phase::closed;
-  bool closed_ = false;          // RaftNode::close() has finished
+  bool raft_closed_ = false;          // RaftNode::close() has finished
   std::optional<Error> failure_;  // why the group must be closed
   unsigned failure_count_ = 0;        // since the log was last open
-  SteadyTime next_tick_{}, next_periodic_check_{}, reopen_at_ = SteadyTime::max();
+  SteadyTime next_tick_at_{}, next_periodic_check_at_{}, reopen_at_ = SteadyTime::max();
   Error error_;  // why changes are refused; its message is empty if they are not
   Role role_ = Role::unavailable;
   bool lease_update_due_ = false;  // the last turn has left that to this one
@@ -229,12 +229,12 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
   bool sole_voter_ = false;      // this node was the only voter when the group was last open
   Index published_members_index_ = 0;  // log index of the members in status_
   bool restoring_ = false;       // LogCallbacks::may_restore was called
-  std::uint64_t elections_ = 0, snapshots_taken_ = 0;
-  Disk::Usage usage_;
+  std::uint64_t election_count_ = 0, snapshots_taken_ = 0;
+  Disk::Usage disk_usage_;
 
   struct TransferAttempts {  // of a slow leader, in this term
     std::size_t count = 0;
-    SteadyTime next_at{};
+    SteadyTime next_attempt_at{};
   } transfer_attempts_;
   struct LongApply {  // other nodes may still be busy with it
     Index index = 0;
@@ -245,19 +245,19 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
 
   bool disk_full_ = false;
   bool rejecting_proposals_ = false;             // proposals are refused because the disk is full
-  bool accepts_essential_ = false;     // except essential ones
-  SteadyTime last_transfer_{};             // the last attempt to transfer leadership because of the full disk
-  std::set<NodeId> transfer_tried_;  // nodes to which a transfer was tried in this minute
+  bool full_disk_mode_ = false;     // except essential ones
+  SteadyTime last_transfer_at_{};             // the last attempt to transfer leadership because of the full disk
+  std::set<NodeId> tried_transferees_;  // nodes to which a transfer was tried in this minute
 
   bool clock_skewed_ = false;  // that of this node
-  HashReport last_hash_report_;         // to the other members
+  StateHashReport last_hash_report_;         // to the other members
   SteadyTime hash_reported_at_{};
-  Index voters_reported_ = 0;  // the index of the last VoterList that was sent
+  Index reported_voters_index_ = 0;  // the index of the last VoterList that was sent
   SteadyTime voters_reported_at_{};
-  unsigned dropped_ = 0;  // messages of untrusted nodes since dropping_since_
+  unsigned dropped_message_count_ = 0;  // messages of untrusted nodes since dropping_since_
   SteadyTime dropping_since_{};
-  std::map<NodeId, SteadyTime> last_voter_at_;     // of the nodes that vote, or did a moment ago
-  std::map<NodeId, SteadyTime> budget_full_at_;  // of the observers that have proposed commands
+  std::map<NodeId, SteadyTime> last_seen_as_voter_at_;     // of the nodes that vote, or did a moment ago
+  std::map<NodeId, SteadyTime> proposal_budget_refilled_at_;  // of the observers that have proposed commands
 };
 
 }  // namespace cc::consensus

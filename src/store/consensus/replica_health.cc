@@ -14,7 +14,7 @@ std::vector<NodeId> node_ids(const MemberList& members) {
   std::vector<NodeId> nodes;
   nodes.reserve(members.items.size());
   for (const Member& member : members.items)
-    nodes.push_back(member.node);
+    nodes.push_back(member.node_id);
   return nodes;
 }
 
@@ -30,16 +30,16 @@ bool Replica::is_slow(const NodeId& node) const {
 void Replica::compare_latencies() {
   std::vector<LatencyMonitor::VoterStats> peers;
   for (const Member& member : raft_->members().items) {
-    const ProgressReport* const report = read_lease_.recent_report(member.node);
-    if (report != nullptr && report->has_open_log() && member.membership == Membership::voter)
+    const ProgressReport* const report = read_lease_.recent_report(member.node_id);
+    if (report != nullptr && report->has_open_log() && member.type == MemberType::voter)
       peers.push_back({.delivered_index = report->delivered_index, .max_latencies = report->latencies});
   }
   const bool was_slow = latency_monitor_.is_slow();
   latency_monitor_.compare_with_peers(peers, raft_->members().quorum_size());
   if (latency_monitor_.is_slow() == was_slow) return;
-  if (was_slow) return log.info("this node is no longer much slower than the others");
+  if (was_slow) return kLog.info("this node is no longer much slower than the others");
   const auto to_ms = [](SteadyTime::duration time) { return std::chrono::floor<std::chrono::milliseconds>(time).count(); };
-  log.error("this node is much slower than the others, and steps aside: check its disk and its processors",
+  kLog.error("this node is much slower than the others, and steps aside: check its disk and its processors",
             {{"write_ms", to_ms(latency_monitor_.max_latencies().write)},
              {"apply_ms", to_ms(latency_monitor_.max_latencies().apply)},
              {"folder", options_.directory.string()}});
@@ -48,14 +48,14 @@ void Replica::compare_latencies() {
 // A transfer needs no write of this node: the successor has all entries, and the others elect it. One that fails holds
 // up proposals for an election timeout, so they get the same time before the next.
 void Replica::transfer_leadership_if_slow(SteadyTime now) {
-  if (!latency_monitor_.is_slow() || raft_->role() != Role::leader || raft_->is_transferring_leadership() || now < transfer_attempts_.next_at) return;
+  if (!latency_monitor_.is_slow() || raft_->role() != Role::leader || raft_->is_transferring_leadership() || now < transfer_attempts_.next_attempt_at) return;
   const std::vector<NodeId> candidates = raft_->transfer_candidates();
   if (candidates.empty()) return;
   const NodeId& successor = candidates[transfer_attempts_.count++ % candidates.size()];
-  transfer_attempts_.next_at = now + 2 * options_.election_timeout;
-  log.info("transferring leadership to a faster node", {{"to", successor.text()}});
+  transfer_attempts_.next_attempt_at = now + 2 * options_.election_timeout;
+  kLog.info("transferring leadership to a faster node", {{"to", successor.text()}});
   if (auto started = raft_->transfer_leadership(successor); !started)
-    log.warn("cannot transfer leadership to a faster node", {{"reason", started.error()}});
+    kLog.warn("cannot transfer leadership to a faster node", {{"reason", started.error()}});
 }
 
 void Replica::record_long_apply() {
@@ -70,12 +70,12 @@ void Replica::record_long_apply() {
 // A node sends nothing while it applies. This node has applied the same, so it knows how long that may take. A follower
 // can begin much later, if its link is thin: after its last report. One that has reported the batch, or whose
 // connection has ended, is silent for another reason.
-void Replica::keep_applying_peers_alive(SteadyTime now) {
+void Replica::mark_busy_peers_alive(SteadyTime now) {
   for (const Member& member : raft_->members().items) {
-    const ProgressReport* const report = read_lease_.last_report(member.node);
+    const ProgressReport* const report = read_lease_.last_report(member.node_id);
     if (report == nullptr || !report->has_open_log() || report->delivered_index >= long_apply_.index || report->slow)
       continue;
-    const SteadyTime followed_at = report->follower_term == raft_->term() ? read_lease_.last_contact(member.node) : SteadyTime{};
+    const SteadyTime followed_at = report->follower_term == raft_->term() ? read_lease_.last_contact(member.node_id) : SteadyTime{};
     if (now - std::max(long_apply_.finished_at, followed_at) < long_apply_.grace_period) raft_->mark_alive(member.id);
   }
 }
@@ -83,12 +83,12 @@ void Replica::keep_applying_peers_alive(SteadyTime now) {
 // A request is answered when this node has delivered its entry, which needs the disk. If all disks hang, no other node
 // is better, and requests wait.
 std::optional<Error> Replica::hung_disk_error(SteadyTime now) const {
-  if (!latency_monitor_.is_disk_hung(now) || !read_lease_.is_behind_site(now)) return std::nullopt;
+  if (!latency_monitor_.is_disk_hung(now) || !read_lease_.is_behind_site_peers(now)) return std::nullopt;
   return Error(errors::NodeDiskHangs{.folder = options_.directory.string()});
 }
 
 void Replica::fail_fast_if_unavailable(SteadyTime now) {
-  if (raft_->empty()) return;  // the group is being formed
+  if (raft_->is_log_empty()) return;  // the group is being formed
   const bool has_no_leader = raft_->is_stale();
   leaderless_timer_.update(raft_->last_contact(), !has_no_leader || discovery_.can_reach_quorum(raft_->members()), now);
   if (has_no_leader && leaderless_timer_.has_expired()) router_.expire_all(discovery_.quorum_loss());
@@ -96,7 +96,7 @@ void Replica::fail_fast_if_unavailable(SteadyTime now) {
   if (const auto error = hung_disk_error(now)) {
     proposals_.requeue(pipeline_.reclaim_in_flight(*error));
     router_.expire_all(error);
-    pipeline_.expire(SteadyTime::max());
+    pipeline_.expire_waiters(SteadyTime::max());
   }
 }
 
@@ -121,37 +121,37 @@ void Replica::check_disk_space() {
       error_ = errors::DiskNearlyFull{.free = format_size(*free_bytes),
                                       .folder = options_.directory.string(),
                                       .least = format_size(options_.min_free_bytes)};
-      log.error("the disk is nearly full; changes are refused",
+      kLog.error("the disk is nearly full; changes are refused",
                 {{"folder", options_.directory.string()}, {"free", *free_bytes}});
     } else {
       error_ = {};
-      log.info("the disk has enough space again; changes are accepted");
+      kLog.info("the disk has enough space again; changes are accepted");
     }
   }
   const bool is_leader = raft_->role() == Role::leader;
-  if (full && is_leader && !raft_->is_transferring_leadership()) transfer_for_disk_space();
+  if (full && is_leader && !raft_->is_transferring_leadership()) transfer_leadership_for_full_disk();
   const bool should_reject = full && is_leader && !raft_->is_transferring_leadership();
   const bool accepts_essential = should_reject && *free_bytes >= min_bytes;
-  const bool unchanged = should_reject == rejecting_proposals_ && accepts_essential == accepts_essential_;
+  const bool unchanged = should_reject == rejecting_proposals_ && accepts_essential == full_disk_mode_;
   rejecting_proposals_ = should_reject;
-  accepts_essential_ = accepts_essential;
+  full_disk_mode_ = accepts_essential;
   if (unchanged) return;
   if (!should_reject) return proposals_.open();
-  if (accepts_essential) return proposals_.close_except_essential(error_);
+  if (accepts_essential) return proposals_.enter_full_disk_mode(error_);
   proposals_.close(error_);
   proposals_.reject_waiting(error_);
 }
 
-void Replica::transfer_for_disk_space() {
+void Replica::transfer_leadership_for_full_disk() {
   constexpr std::chrono::minutes kRetryInterval{1};
   const SteadyTime now = clock_.now();
-  if (now - last_transfer_ >= kRetryInterval) transfer_tried_.clear();
+  if (now - last_transfer_at_ >= kRetryInterval) tried_transferees_.clear();
   for (const NodeId& candidate : raft_->transfer_candidates()) {
-    if (!transfer_tried_.insert(candidate).second) continue;
-    last_transfer_ = now;
-    log.info("transferring leadership to a node that may have disk space", {{"to", candidate.text()}});
+    if (!tried_transferees_.insert(candidate).second) continue;
+    last_transfer_at_ = now;
+    kLog.info("transferring leadership to a node that may have disk space", {{"to", candidate.text()}});
     if (auto started = raft_->transfer_leadership(candidate); !started) {
-      log.warn("cannot transfer leadership to a node that may have disk space", {{"reason", started.error()}});
+      kLog.warn("cannot transfer leadership to a node that may have disk space", {{"reason", started.error()}});
     }
     return;
   }
@@ -161,8 +161,8 @@ void Replica::transfer_for_disk_space() {
 
 void Replica::run_periodic_checks() {
   using std::chrono::milliseconds;
-  next_periodic_check_ = clock_.now() + std::clamp(options_.reopen_delay, milliseconds(1), milliseconds(1000));
-  usage_ = disk_.usage();
+  next_periodic_check_at_ = clock_.now() + std::clamp(options_.reopen_delay, milliseconds(1), milliseconds(1000));
+  disk_usage_ = disk_.usage();
   check_disk_space();
   check_clock_skew();
 }
@@ -188,8 +188,8 @@ void Replica::publish_status() {
     }
     published_members_index_ = raft_->members_index();
     sole_voter_ = raft_->is_sole_voter();
-    status_.versions = state_machine_.command_versions();
-    status_.max_common_version = discovery_.max_common_version(raft_->members(), status_.versions.supported);
+    status_.command_versions = state_machine_.command_versions();
+    status_.max_common_command_version = discovery_.max_common_command_version(raft_->members(), status_.command_versions.supported);
     status_.join_requests = discovery_.join_requests(raft_->members());
   } else {
     status_.role = Role::unavailable;
@@ -200,18 +200,18 @@ void Replica::publish_status() {
   if (status_.wait_reason != discovery_.wait_reason()) status_.wait_reason = discovery_.wait_reason();
   status_.removed = discovery_.is_removed() && status_.stale;  // the node may have been added again
   status_.stale = status_.stale || (phase_ == Phase::open && !catch_up_.is_caught_up());
-  status_.catching_up = catch_up_.should_divert_clients(read_lease_.is_behind_site(now), now);
+  status_.catching_up = catch_up_.should_divert_clients(read_lease_.is_behind_site_peers(now), now);
   status_.slow = latency_monitor_.is_slow();
   stale_.store(status_.stale, std::memory_order_relaxed);
   single_node_.store(sole_voter_ && status_.members.size() == 1, std::memory_order_relaxed);
   if (is_open()) is_observer_.store(raft_->is_observer(), std::memory_order_relaxed);
-  status_.log_bytes = usage_.log_bytes;
-  status_.snapshot_bytes = usage_.snapshot_bytes;
-  status_.elections = elections_;
+  status_.log_bytes = disk_usage_.log_bytes;
+  status_.snapshot_bytes = disk_usage_.snapshot_bytes;
+  status_.election_count = election_count_;
   status_.snapshots_taken = snapshots_taken_;
-  status_.quorum_loss = discovery_.quorum_loss();
+  status_.quorum_loss_error = discovery_.quorum_loss();
   std::string_view error = error_.message.empty() && phase_ == Phase::open ? raft_->error() : error_.message;
-  if (status_.quorum_loss) error = status_.quorum_loss->message;
+  if (status_.quorum_loss_error) error = status_.quorum_loss_error->message;
   if (status_.error != error) status_.error = error;
 }
 
@@ -222,9 +222,9 @@ Status Replica::status() const {
     status = status_;
   }
   const auto counts = proposals_.stats();
-  status.proposals = counts.proposals;
-  status.proposals_failed = counts.failed;
-  status.proposals_pending = counts.pending;
+  status.proposal_count = counts.total_count;
+  status.failed_proposal_count = counts.failed_count;
+  status.pending_proposal_count = counts.pending_count;
   const SteadyTime now = clock_.now();
   status.left_behind = read_lease_.is_left_behind(now);
   status.oldest_pending_work = latency_monitor_.oldest_pending_work(now);

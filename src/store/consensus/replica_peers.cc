@@ -15,11 +15,11 @@ void Replica::send(const NodeId& to, std::string bytes) {
 // --- on the network's thread ---
 
 void Replica::on_message(NodeId from, std::string message) {
-  auto decoded = decode(std::move(message));
+  auto decoded = decode_message(std::move(message));
   if (!decoded) {  // a later release may send such messages all the time
     if (unknown_message_warned_at_ != SteadyTime{} && clock_.now() - unknown_message_warned_at_ < std::chrono::minutes(1)) return;
     unknown_message_warned_at_ = clock_.now();
-    log.warn("dropped an unknown message", {{"node", from.text()}, {"reason", decoded.error()}});
+    kLog.warn("dropped an unknown message", {{"node", from.text()}, {"reason", decoded.error()}});
     return;
   }
   // Here, because a node whose log thread hangs must learn that its clients have a better one.
@@ -49,7 +49,7 @@ void Replica::on_disconnected(NodeId node) {
     peer_rpc_.on_disconnected(node);
     read_lease_.on_disconnected(node);
     router_.forwarder().mark_suspect(node);
-    router_.resend_to(node);
+    router_.resend_in_flight(node);
   });
 }
 
@@ -62,10 +62,10 @@ void Replica::on_peer_exited(NodeId node) {
 void Replica::on_rejected(const Peer& peer, const Error& error) {
   post([this, peer, error] {
     if (!is_trusted(peer.id)) {  // it must not make this node stop
-      log.error("this node and another one refuse each other",
+      kLog.error("this node and another one refuse each other",
                 {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
     } else if (discovery_.on_rejected(peer, error, raft())) {
-      callbacks_.on_rejected(error);
+      callbacks_.on_rejected_by_peers(error);
     }
   });
 }
@@ -108,13 +108,13 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
   } else if (auto* request = std::get_if<LeaderRequest>(&decoded.content)) {
     std::optional<std::string> corrected;
     if (request->kind == LeaderRequest::Kind::propose && options_.clock != nullptr)
-      corrected = state_machine_.with_leader_time(request->command, options_.clock->wall_time());
+      corrected = state_machine_.correct_command_time(request->command, options_.clock->wall_time());
     if (corrected) request->command = *corrected;
     router_.handle_request(*raft_, from, *request, now);
   } else if (auto* call = std::get_if<QueryRequest>(&decoded.content)) {
     const Member* const sender = raft_->members().find(find_member_id(from));
     if (sender == nullptr) return;
-    if (sender->membership != Membership::voter) call->query.origin_node = from;  // only a leader asks for others
+    if (sender->type != MemberType::voter) call->query.origin_node = from;  // only a leader asks for others
     peer_rpc_.handle_request(from, std::move(*call), now);
   } else if (auto* response = std::get_if<QueryResponse>(&decoded.content)) {
     peer_rpc_.handle_response(from, std::move(*response));
@@ -128,32 +128,32 @@ void Replica::handle_message(const NodeId& from, DecodedMessage decoded) {
     constexpr int kHungDiskTimeouts = 10;
     const bool is_hung = progress->slow && progress->latencies.write >= kHungDiskTimeouts * options_.election_timeout;
     if (role_ == Role::leader && progress->follower_term == raft_->term() && !is_hung) raft_->mark_alive(find_member_id(from));
-  } else if (const auto* report = std::get_if<HashReport>(&decoded.content)) {
+  } else if (const auto* report = std::get_if<StateHashReport>(&decoded.content)) {
     if (const MemberId member = find_member_id(from); raft_->members().find(member) != nullptr)
       pipeline_.hash_checker().on_report(member, *report);
   } else {
-    router_.handle_reply(std::move(std::get<LeaderReply>(decoded.content)), now);
+    router_.handle_response(std::move(std::get<LeaderResponse>(decoded.content)), now);
   }
 }
 
 void Replica::handle_hello(const NodeInfo& info) {
-  trust_.record_certificate(info.node, info.observer_only);  // first: a node can provoke the refusal of its hello
+  trust_.record_certificate(info.node_id, info.observer_only);  // first: a node can provoke the refusal of its hello
   if (has_conflicting_member_id(info)) {
-    network_->reject(info.node, errors::MemberIdOfAnotherNode{.node = info.node.text()});
+    network_->reject_peer(info.node_id, errors::MemberIdOfAnotherNode{.node = info.node_id.text()});
     return;
   }
   if (auto accepted = discovery_.on_hello(info); !accepted) {
-    network_->reject(info.node, std::move(accepted).error());
+    network_->reject_peer(info.node_id, std::move(accepted).error());
     return;
   }
-  router_.resend_to(info.node);  // requests or replies may have been lost with the old connection
+  router_.resend_in_flight(info.node_id);  // requests or replies may have been lost with the old connection
   if (!is_open()) return;
   raft_->on_hello(info.member_id);
   bootstrap_or_join();
 }
 
 void Replica::bootstrap_or_join() {
-  if (!raft_->empty()) return;
+  if (!raft_->is_log_empty()) return;
   if (auto outcome = discovery_.bootstrap_or_join(*raft_); !outcome) on_failure(std::move(outcome).error());
   if (discovery_.can_restore() && !std::exchange(restoring_, true)) callbacks_.on_restore_allowed();
 }
@@ -177,14 +177,14 @@ void Replica::update_site_peers() {
   std::vector<ReadLease::PeerInfo> peers;
   bool has_voters = false;
   for (const Member& member : raft_->members().items) {
-    const bool self = member.node == options_.node_id;
-    const NodeInfo* const info = discovery_.find_peer_info(member.node);
+    const bool self = member.node_id == options_.node_id;
+    const NodeInfo* const info = discovery_.find_peer_info(member.node_id);
     const bool same_name = (info != nullptr ? info->site : member.site) == options_.site;
-    const bool same_kind = (member.membership == Membership::observer) == self_is_observer;
+    const bool same_kind = (member.type == MemberType::observer) == self_is_observer;
     const bool same_site = self || (same_name && (same_kind || !options_.site.empty()));
-    const bool is_voter = member.membership == Membership::voter;
+    const bool is_voter = member.type == MemberType::voter;
     has_voters = has_voters || (same_site && is_voter);
-    if (!self) peers.push_back({.node = member.node, .same_site = same_site, .is_voter = is_voter});
+    if (!self) peers.push_back({.node = member.node_id, .same_site = same_site, .is_voter = is_voter});
   }
   read_lease_.set_peers(peers, ReadLease::lease_duration(options_, has_voters));
 }
@@ -195,10 +195,10 @@ void Replica::check_clock_skew() {
   const auto local = std::ranges::find(clocks, options_.node_id, &ClockSkew::node);
   const bool differs = local != clocks.end();
   if (differs && !clock_skewed_) {
-    log.warn("the clock of this node differs from those of the other nodes: synchronise it",
+    kLog.warn("the clock of this node differs from those of the other nodes: synchronise it",
              {{"ahead_ms", local->offset.count()}});
   } else if (!differs && clock_skewed_) {
-    log.info("the clock of this node agrees with those of the other nodes again");
+    kLog.info("the clock of this node agrees with those of the other nodes again");
   }
   clock_skewed_ = differs;
   const std::lock_guard lock(status_mutex_);
@@ -206,20 +206,20 @@ void Replica::check_clock_skew() {
 }
 
 void Replica::check_state_hashes(SteadyTime now) {
-  StateHashChecker::CheckResult result = pipeline_.hash_checker().compare(raft_->members(), disk_.member_id());
+  StateHashChecker::CheckResult result = pipeline_.hash_checker().compare_with_peers(raft_->members(), disk_.member_id());
   if (result.diverged_index != 0) callbacks_.on_state_diverged(result.diverged_index);
   // An unchanged report is repeated, because messages may be lost.
   if (result.report != last_hash_report_ || now - hash_reported_at_ >= options_.election_timeout) {
     last_hash_report_ = result.report;
     hash_reported_at_ = now;
     for (const Member& member : raft_->members().items) {
-      if (member.node != options_.node_id) send(member.node, encode(last_hash_report_));
+      if (member.node_id != options_.node_id) send(member.node_id, encode(last_hash_report_));
     }
   }
   if (result.diverged_members == status_.diverged_members) return;
   for (const NodeId& node : result.diverged_members) {
     if (std::ranges::find(status_.diverged_members, node) == status_.diverged_members.end())
-      log.error("another node has other results for the same log entries", {{"node", node.text()}});
+      kLog.error("another node has other results for the same log entries", {{"node", node.text()}});
   }
   const std::lock_guard lock(status_mutex_);
   status_.diverged_members = std::move(result.diverged_members);

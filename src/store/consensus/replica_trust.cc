@@ -14,7 +14,7 @@ namespace cc::consensus {
 
 bool Replica::has_conflicting_member_id(const NodeInfo& info) const {
   const Member* const member = raft_ ? raft_->members().find(info.member_id) : nullptr;
-  return info.member_id == disk_.member_id() || (member != nullptr && member->node != info.node);
+  return info.member_id == disk_.member_id() || (member != nullptr && member->node_id != info.node_id);
 }
 
 MemberId Replica::find_member_id(const NodeId& node) const {
@@ -25,8 +25,8 @@ MemberId Replica::find_member_id(const NodeId& node) const {
 NodeId Replica::find_node_id(MemberId member) const {
   const Member* const listed = raft_ ? raft_->members().find(member) : nullptr;
   if (listed == nullptr) return discovery_.find_node_id(member);
-  const NodeInfo* const info = discovery_.find_peer_info(listed->node);
-  return info != nullptr && info->member_id == member ? listed->node : NodeId();
+  const NodeInfo* const info = discovery_.find_peer_info(listed->node_id);
+  return info != nullptr && info->member_id == member ? listed->node_id : NodeId();
 }
 
 // --- only voters act as voters ---
@@ -38,16 +38,16 @@ bool Replica::is_trusted(const NodeId& node) const {
 
 Result<> Replica::restrict_observer_request(const NodeId& from, LeaderRequest& request, std::shared_ptr<const std::string>& bytes) {
   if (request.kind == LeaderRequest::Kind::forward) return {};  // it is authenticated like any other request of a client
-  if (request.kind == LeaderRequest::Kind::change)
+  if (request.kind == LeaderRequest::Kind::change_membership)
     return has_certificates() ? Result<>(fail(errors::ObserverCannotChangeMembers{})) : Result<>();
-  if (last_voter_at_.contains(from)) return {};  // it has begun this command before it was demoted
+  if (last_seen_as_voter_at_.contains(from)) return {};  // it has begun this command before it was demoted
   const Timestamp now = options_.clock != nullptr ? options_.clock->wall_time() : clock_.wall_time();
   TRY(std::string command, state_machine_.sanitize_observer_command(request.command, from, now));
   // Its audit records last, and could fill the disks of all nodes. It keeps refused ones, and proposes them again.
   constexpr std::chrono::microseconds kRefillTimePerByte{125};  // 8 kB in a second
   constexpr auto kBudget = kRefillTimePerByte * 16'000'000;
   const SteadyTime steady_time = clock_.now();
-  SteadyTime& full_at = budget_full_at_.try_emplace(from, steady_time).first->second;
+  SteadyTime& full_at = proposal_budget_refilled_at_.try_emplace(from, steady_time).first->second;
   if (full_at - steady_time > kBudget) return fail(errors::ObserverProposesTooMuch{});
   full_at = std::max(full_at, steady_time) + kRefillTimePerByte * static_cast<std::int64_t>(command.size());
   bytes = std::make_shared<const std::string>(std::move(command));
@@ -63,56 +63,56 @@ bool Replica::admit_message(const NodeId& from, DecodedMessage& decoded) {
   if (is_trusted(from)) {
     if (has_certificates() || !std::holds_alternative<LeaderRequest>(decoded.content)) return true;
     // Without certificates this stops only mistakes, such as the reset of a password at an observer.
-    const Member* const sender = raft_->members().find_node(from);
-    if (sender == nullptr || sender->membership != Membership::observer) return true;
+    const Member* const sender = raft_->members().find_by_node_id(from);
+    if (sender == nullptr || sender->type != MemberType::observer) return true;
   }
   if (const auto* message = std::get_if<RaftMessage>(&decoded.content)) {
     if (!message->is_snapshot && raft_->is_allowed_from_observer(message->bytes)) return true;
-    warn_about_untrusted(from);
+    warn_about_untrusted_peer(from);
     return false;
   }
-  if (raft_->members().find_node(from) == nullptr) return false;
+  if (raft_->members().find_by_node_id(from) == nullptr) return false;
   if (auto* request = std::get_if<LeaderRequest>(&decoded.content)) {
     const Result<> allowed = restrict_observer_request(from, *request, decoded.buffer);
-    if (!allowed) send(from, encode(LeaderReply{.id = request->id, .outcome = fail(with_outcome_details(allowed.error(), false))}));
+    if (!allowed) send(from, encode(LeaderResponse{.id = request->id, .result = fail(with_outcome_details(allowed.error(), false))}));
     return allowed.has_value();
   }
   // What a majority has confirmed makes a node discard its state.
-  if (auto* report = std::get_if<HashReport>(&decoded.content)) report->confirmed = {};
-  return !std::holds_alternative<LeaderReply>(decoded.content);
+  if (auto* report = std::get_if<StateHashReport>(&decoded.content)) report->confirmed = {};
+  return !std::holds_alternative<LeaderResponse>(decoded.content);
 }
 
 // Single messages are dropped in any change of the leader or of the members. A series shows a problem.
-void Replica::warn_about_untrusted(const NodeId& from) {
+void Replica::warn_about_untrusted_peer(const NodeId& from) {
   constexpr std::chrono::minutes kInterval{1};
   constexpr unsigned kWarningThreshold = 20;
   const SteadyTime now = clock_.now();
   if (now - dropping_since_ >= kInterval) {
     dropping_since_ = now;
-    dropped_ = 0;
+    dropped_message_count_ = 0;
   }
-  if (++dropped_ == kWarningThreshold)
-    log.warn("ignoring messages of a node that this node does not know as a voter", {{"node", from.text()}});
+  if (++dropped_message_count_ == kWarningThreshold)
+    kLog.warn("ignoring messages of a node that this node does not know as a voter", {{"node", from.text()}});
 }
 
 void Replica::record_voters(SteadyTime now) {
   constexpr int kTimeoutsAfterDemotion = 3;
   for (const Member& member : raft_->members().items) {
-    if (member.membership == Membership::voter && can_vote(member.node)) last_voter_at_[member.node] = now;
+    if (member.type == MemberType::voter && can_vote(member.node_id)) last_seen_as_voter_at_[member.node_id] = now;
   }
-  std::erase_if(last_voter_at_, [&](const auto& entry) {
+  std::erase_if(last_seen_as_voter_at_, [&](const auto& entry) {
     return now - entry.second > kTimeoutsAfterDemotion * options_.election_timeout;
   });
 }
 
 void Replica::broadcast_voters(SteadyTime now) {
-  const bool due = raft_->members_index() != voters_reported_ || now - voters_reported_at_ >= options_.election_timeout;
+  const bool due = raft_->members_index() != reported_voters_index_ || now - voters_reported_at_ >= options_.election_timeout;
   if (!due || !has_certificates()) return;
-  voters_reported_ = raft_->members_index();
+  reported_voters_index_ = raft_->members_index();
   voters_reported_at_ = now;
-  const std::string message = encode(make_voter_list(raft_->members(), voters_reported_));
+  const std::string message = encode(make_voter_list(raft_->members(), reported_voters_index_));
   for (const Member& member : raft_->members().items) {
-    if (member.node != options_.node_id) send(member.node, message);
+    if (member.node_id != options_.node_id) send(member.node_id, message);
   }
 }
 

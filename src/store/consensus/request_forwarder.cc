@@ -19,11 +19,11 @@ constexpr std::chrono::seconds kSuspectVoterTimeout{3};
 }  // namespace
 
 RequestForwarder::RequestForwarder(CommitPipeline& pipeline, SendFunction send, std::uint64_t first_request_id)
-    : pipeline_(pipeline), send_(std::move(send)), next_id_(first_request_id) {}
+    : pipeline_(pipeline), send_(std::move(send)), next_request_id_(first_request_id) {}
 
-void RequestForwarder::enqueue(std::string bytes, SteadyTime deadline, ResponseCallback on_response) {
+void RequestForwarder::enqueue(std::string payload, SteadyTime deadline, ResponseCallback on_response) {
   const std::lock_guard lock(mutex_);
-  inbox_.push_back({.bytes = std::move(bytes), .deadline = deadline, .on_response = std::move(on_response)});
+  inbox_.push_back({.payload = std::move(payload), .deadline = deadline, .on_response = std::move(on_response)});
 }
 
 void RequestForwarder::drain_inbox() {
@@ -34,55 +34,55 @@ void RequestForwarder::drain_inbox() {
 void RequestForwarder::send_pending(const NodeId& leader, SteadyTime now) {
   drain_inbox();
   for (const NodeId& voter : std::exchange(suspects_, {})) {
-    for (auto& [id, pending] : sent_) {
+    for (auto& [id, pending] : in_flight_by_id_) {
       if (pending.sent_to == voter) pending.deadline = std::min<SteadyTime>(pending.deadline, now + kSuspectVoterTimeout);
     }
   }
-  if (leader.empty() || now < not_before_) return;
-  while (!waiting_.empty() && sent_.size() < kMaxForwarded && bytes_sent_ < kMaxForwardedBytes) {
-    const std::uint64_t id = next_id_++;
-    PendingRequest& request = sent_.emplace(id, std::move(waiting_.front())).first->second;
+  if (leader.empty() || now < retry_at_) return;
+  while (!waiting_.empty() && in_flight_by_id_.size() < kMaxForwarded && in_flight_bytes_ < kMaxForwardedBytes) {
+    const std::uint64_t id = next_request_id_++;
+    PendingRequest& request = in_flight_by_id_.emplace(id, std::move(waiting_.front())).first->second;
     waiting_.pop_front();
     request.sent_to = leader;
-    bytes_sent_ += request.bytes.size();
-    send_(leader, encode(LeaderRequest{.kind = LeaderRequest::Kind::forward, .id = id, .command = request.bytes, .membership_change = {}}));
+    in_flight_bytes_ += request.payload.size();
+    send_(leader, encode(LeaderRequest{.kind = LeaderRequest::Kind::forward, .id = id, .command = request.payload, .membership_change = {}}));
   }
 }
 
-bool RequestForwarder::try_handle_reply(LeaderReply& reply, SteadyTime now) {
-  auto found = sent_.extract(reply.id);
+bool RequestForwarder::try_handle_response(LeaderResponse& response, SteadyTime now) {
+  auto found = in_flight_by_id_.extract(response.id);
   if (found.empty()) return false;
   PendingRequest& request = found.mapped();
-  bytes_sent_ -= request.bytes.size();
-  if (reply.outcome) {
+  in_flight_bytes_ -= request.payload.size();
+  if (response.result) {
     // Answered after this node has delivered the entry, so that later reads on this node see it.
-    pipeline_.when_delivered(reply.index, request.deadline,
-                             [on_response = std::move(request.on_response), outcome = std::move(reply.outcome),
-                              index = reply.index](Result<> delivered) mutable {
+    pipeline_.notify_when_delivered(response.index, request.deadline,
+                             [on_response = std::move(request.on_response), outcome = std::move(response.result),
+                              index = response.index](Result<> delivered) mutable {
                                if (!delivered) outcome = fail(with_outcome_details(std::move(delivered).error(), true));
                                on_response(std::move(outcome), index);
                              });
-  } else if (reply.outcome.error().code == Code::unavailable && is_definitely_not_applied(reply.outcome.error())) {
-    not_before_ = now + kForwardRetryDelay;
+  } else if (response.result.error().code == Code::unavailable && is_definitely_not_applied(response.result.error())) {
+    retry_at_ = now + kForwardRetryDelay;
     waiting_.push_front(std::move(request));
   } else {
-    request.on_response(std::move(reply.outcome), 0);
+    request.on_response(std::move(response.result), 0);
   }
   return true;
 }
 
-void RequestForwarder::expire(SteadyTime now, const Error& error) {
+void RequestForwarder::expire_requests(SteadyTime now, const Error& error) {
   drain_inbox();
   const auto fail_if_expired = [&](PendingRequest& request, bool was_sent) {
     if (request.deadline > now) return false;
-    if (was_sent) bytes_sent_ -= request.bytes.size();
+    if (was_sent) in_flight_bytes_ -= request.payload.size();
     request.on_response(fail(with_outcome_details(error, was_sent)), 0);
     return true;
   };
   for (auto it = waiting_.begin(); it != waiting_.end();)
     it = fail_if_expired(*it, false) ? waiting_.erase(it) : std::next(it);
-  for (auto it = sent_.begin(); it != sent_.end();)
-    it = fail_if_expired(it->second, true) ? sent_.erase(it) : std::next(it);
+  for (auto it = in_flight_by_id_.begin(); it != in_flight_by_id_.end();)
+    it = fail_if_expired(it->second, true) ? in_flight_by_id_.erase(it) : std::next(it);
 }
 
 void RequestForwarder::set_handler(Log::ForwardHandler handler) {
@@ -91,12 +91,12 @@ void RequestForwarder::set_handler(Log::ForwardHandler handler) {
 }
 
 void RequestForwarder::handle_request(const NodeId& from, const LeaderRequest& request) {
-  const auto reply = [this, from, id = request.id](Result<std::string> outcome) {
-    send_(from, encode(LeaderReply{.id = id, .outcome = std::move(outcome), .index = pipeline_.delivered_index()}));
+  const auto response = [this, from, id = request.id](Result<std::string> outcome) {
+    send_(from, encode(LeaderResponse{.id = id, .result = std::move(outcome), .index = pipeline_.delivered_index()}));
   };
   const std::lock_guard lock(mutex_);
-  if (!handler_) return reply(fail(with_outcome_details(errors::NoReachableLeader{}, false)));
-  handler_(from, std::string(request.command), reply);
+  if (!handler_) return response(fail(with_outcome_details(errors::NoReachableLeader{}, false)));
+  handler_(from, std::string(request.command), response);
 }
 
 }  // namespace cc::consensus

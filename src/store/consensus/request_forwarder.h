@@ -31,15 +31,15 @@ class RequestForwarder {
 
   // --- at an observer ---
   // Any thread. The caller then wakes the log thread.
-  void enqueue(std::string bytes, SteadyTime deadline, ResponseCallback on_response);
+  void enqueue(std::string payload, SteadyTime deadline, ResponseCallback on_response);
   // Called in each turn: sends the waiting requests. `leader` may be empty.
   void send_pending(const NodeId& leader, SteadyTime now);
   // False if the reply is not for one of these requests. Otherwise it is moved from.
-  bool try_handle_reply(LeaderReply& reply, SteadyTime now);
+  bool try_handle_response(LeaderResponse& response, SteadyTime now);
   // Replies of this node may be lost: they are awaited only for a moment.
   void mark_suspect(const NodeId& voter) { suspects_.push_back(voter); }
   // Answers requests whose deadline has passed with `error`.
-  void expire(SteadyTime now, const Error& error);
+  void expire_requests(SteadyTime now, const Error& error);
 
   // --- at a voter ---
   void set_handler(Log::ForwardHandler handler);  // any thread
@@ -47,7 +47,7 @@ class RequestForwarder {
 
  private:
   struct PendingRequest {
-    std::string bytes;
+    std::string payload;
     SteadyTime deadline;
     ResponseCallback on_response;
     NodeId sent_to{};
@@ -62,11 +62,11 @@ class RequestForwarder {
   Log::ForwardHandler handler_;  // guarded by mutex_, also while it runs
 
   std::deque<PendingRequest> waiting_;
-  std::map<std::uint64_t, PendingRequest> sent_;  // by id
-  std::size_t bytes_sent_ = 0;             // of these
+  std::map<std::uint64_t, PendingRequest> in_flight_by_id_;  // by id
+  std::size_t in_flight_bytes_ = 0;             // of these
   std::vector<NodeId> suspects_;            // since the last turn
-  std::uint64_t next_id_;
-  SteadyTime not_before_{};  // after a refusal
+  std::uint64_t next_request_id_;
+  SteadyTime retry_at_{};  // after a refusal
 };
 
 }  // namespace cc::consensus

@@ -40,7 +40,7 @@ RequestRouter::RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline,
       send_(std::move(send)),
       forwarder_(pipeline, send_, first_request_id ^ (1ull << 63)),  // both get the same replies
       next_read_context_(first_request_id),
-      next_id_(first_request_id) {}
+      next_request_id_(first_request_id) {}
 
 void RequestRouter::read_barrier(SteadyTime deadline, Log::DoneCallback callback) {
   const std::lock_guard lock(mutex_);
@@ -56,7 +56,7 @@ void RequestRouter::change_membership(MembershipChange change, SteadyTime deadli
 std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivered(SteadyTime deadline, Log::DoneCallback callback) {
   return [this, deadline, callback = std::move(callback)](Result<Index> index) mutable {
     if (!index) return callback(std::unexpected(std::move(index).error()));
-    pipeline_.when_delivered(*index, deadline, std::move(callback));
+    pipeline_.notify_when_delivered(*index, deadline, std::move(callback));
   };
 }
 
@@ -68,13 +68,13 @@ void RequestRouter::drain_inbox() {
   std::ranges::move(std::exchange(new_changes_, {}), std::back_inserter(changes_));
 }
 
-void RequestRouter::process(RaftNode& raft, bool can_append, SteadyTime now) {
+void RequestRouter::process_requests(RaftNode& raft, bool can_append, SteadyTime now) {
   drain_inbox();
   if (raft.leader() != current_leader_) {
-    requeue_outstanding();
+    requeue_in_flight();
     forwarder_.mark_suspect(current_leader_);
     current_leader_ = raft.leader();
-    not_before_ = {};
+    retry_at_ = {};
     backoff_ = {};
     last_rejection_.reset();
   }
@@ -82,7 +82,7 @@ void RequestRouter::process(RaftNode& raft, bool can_append, SteadyTime now) {
   complete_changes(raft);
   forwarder_.send_pending(raft.role() == Role::leader ? NodeId() : raft.leader(), now);
   if (raft.role() == Role::leader) return process_as_leader(raft, can_append);
-  if (!raft.leader().empty() && now >= not_before_) forward_to_leader(raft.leader(), now);
+  if (!raft.leader().empty() && now >= retry_at_) forward_to_leader(raft.leader(), now);
 }
 
 // Barriers that arrive together share one read request. An answer also serves the barriers of earlier requests: they
@@ -107,7 +107,7 @@ void RequestRouter::process_reads(RaftNode& raft, SteadyTime now) {
 }
 
 void RequestRouter::process_as_leader(RaftNode& raft, bool can_append) {
-  for (PendingChange& pending : std::exchange(changes_, {})) {
+  for (PendingMembershipChange& pending : std::exchange(changes_, {})) {
     if (pending.index == 0) start_change(raft, pending);
     if (pending.on_done) changes_.push_back(std::move(pending));
   }
@@ -120,9 +120,9 @@ void RequestRouter::process_as_leader(RaftNode& raft, bool can_append) {
   }
 }
 
-void RequestRouter::start_change(RaftNode& raft, PendingChange& pending) {
+void RequestRouter::start_change(RaftNode& raft, PendingMembershipChange& pending) {
   const auto transfer = [&]() -> Result<Index> {
-    TRYV(raft.transfer_leadership(pending.change.node));
+    TRYV(raft.transfer_leadership(pending.change.node_id));
     pending.original_leader = raft.leader();
     return 1;
   };
@@ -137,7 +137,7 @@ void RequestRouter::start_change(RaftNode& raft, PendingChange& pending) {
 }
 
 void RequestRouter::complete_changes(RaftNode& raft) {
-  for (PendingChange& pending : std::exchange(changes_, {})) {
+  for (PendingMembershipChange& pending : std::exchange(changes_, {})) {
     if (auto outcome = poll_change(raft, pending)) {
       pending.on_done(*std::move(outcome));
     } else {
@@ -148,7 +148,7 @@ void RequestRouter::complete_changes(RaftNode& raft) {
 
 // A membership change is done when it is applied. A leadership transfer is done when the requested node leads, or, if
 // none was requested, any other node than before. None: not done yet.
-std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, PendingChange& pending) {
+std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, PendingMembershipChange& pending) {
   const bool is_leader = raft.role() == Role::leader;
   if (!is_leadership_transfer(pending.change)) {
     if (pending.index == 0 || !is_leader || raft.members_index() < pending.index) return std::nullopt;
@@ -158,12 +158,12 @@ std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, Pe
   const NodeId leader = raft.leader();
   if (leader.empty()) return std::nullopt;
   const bool leader_changed = leader != pending.original_leader;
-  const NodeId& to = pending.change.node;
+  const NodeId& to = pending.change.node_id;
   if (!to.empty() ? leader == to : !pending.original_leader.empty() && leader_changed) return 1;
   if (leader_changed) pending.index = 0;  // a third node leads now: it gets the request
   if (is_leader && pending.index != 0 && !raft.is_transferring_leadership()) {
     // On a busy machine the other node may need longer than one election timeout.
-    if (++pending.attempts == kMaxTransferAttempts) return fail(errors::LeadershipTransferTimedOut{});
+    if (++pending.attempt_count == kMaxTransferAttempts) return fail(errors::LeadershipTransferTimedOut{});
     pending.index = 0;
   }
   return std::nullopt;
@@ -172,30 +172,30 @@ std::optional<Result<Index>> RequestRouter::poll_change(const RaftNode& raft, Pe
 void RequestRouter::forward_to_leader(NodeId leader, SteadyTime now) {
   // Rejects proposals from other nodes, because only the leader handles them: those nodes propose them again.
   proposals_.reject_waiting(no_leader_error(), [](const Proposal& proposal) { return proposal.from_peer; });
-  while (outstanding_.size() < kMaxOutstanding && outstanding_bytes_ < kMaxOutstandingBytes && !proposals_.empty()) {
+  while (in_flight_by_id_.size() < kMaxOutstanding && in_flight_bytes_ < kMaxOutstandingBytes && !proposals_.empty()) {
     for (Proposal& proposal : proposals_.take_batch()) {
       const Entry entry = proposal.entry;
-      const auto command = frame_payload(entry.bytes);
+      const auto command = parse_frame_payload(entry.bytes);
       const LeaderRequest request{
           .kind = LeaderRequest::Kind::propose, .timeout = remaining_timeout(proposal.deadline, now), .command = *command};
-      outstanding_bytes_ += proposal.bytes;
+      in_flight_bytes_ += proposal.size_bytes;
       send_request(leader, request, std::move(proposal));
     }
   }
-  for (PendingChange& pending : std::exchange(changes_, {})) {
+  for (PendingMembershipChange& pending : std::exchange(changes_, {})) {
     if (pending.index != 0) {
       changes_.push_back(std::move(pending));
       continue;
     }
     pending.original_leader = leader;
-    const LeaderRequest request{.kind = LeaderRequest::Kind::change, .timeout = remaining_timeout(pending.deadline, now), .membership_change = pending.change};
+    const LeaderRequest request{.kind = LeaderRequest::Kind::change_membership, .timeout = remaining_timeout(pending.deadline, now), .membership_change = pending.change};
     send_request(leader, request, std::move(pending));
   }
 }
 
 void RequestRouter::send_request(NodeId leader, LeaderRequest request, ForwardedRequest forwarded) {
-  request.id = next_id_++;
-  outstanding_.emplace(request.id, std::move(forwarded));
+  request.id = next_request_id_++;
+  in_flight_by_id_.emplace(request.id, std::move(forwarded));
   send_(leader, encode(request));
 }
 
@@ -207,7 +207,7 @@ Log::Timeout RequestRouter::remaining_timeout(SteadyTime deadline, SteadyTime no
 
 void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequest& request, SteadyTime now) {
   const auto reply = [this, from, id = request.id](Result<std::string> outcome, Index index) {
-    send_(from, encode(LeaderReply{.id = id, .outcome = std::move(outcome), .index = index}));
+    send_(from, encode(LeaderResponse{.id = id, .result = std::move(outcome), .index = index}));
   };
   if (raft.role() != Role::leader) return reply(std::unexpected(with_outcome_details(no_leader_error(), false)), 0);
   const auto on_done = [reply](Result<Index> index) {
@@ -219,7 +219,7 @@ void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequ
     case LeaderRequest::Kind::propose:
       proposals_.enqueue(request.command, now, deadline, true, reply);
       break;
-    case LeaderRequest::Kind::change:
+    case LeaderRequest::Kind::change_membership:
       changes_.push_back({.change = request.membership_change, .deadline = deadline, .on_done = on_done, .from_peer = true});
       break;
     case LeaderRequest::Kind::forward:
@@ -228,75 +228,75 @@ void RequestRouter::handle_request(RaftNode& raft, NodeId from, const LeaderRequ
   }
 }
 
-void RequestRouter::handle_reply(LeaderReply reply, SteadyTime now) {
-  if (forwarder_.try_handle_reply(reply, now)) return;
-  const auto found = outstanding_.find(reply.id);
-  if (found == outstanding_.end()) return;  // expired, or sent again
+void RequestRouter::handle_response(LeaderResponse response, SteadyTime now) {
+  if (forwarder_.try_handle_response(response, now)) return;
+  const auto found = in_flight_by_id_.find(response.id);
+  if (found == in_flight_by_id_.end()) return;  // expired, or sent again
   ForwardedRequest forwarded = std::move(found->second);
-  outstanding_.erase(found);
-  const bool should_retry = !reply.outcome && reply.outcome.error().code == Code::unavailable;
+  in_flight_by_id_.erase(found);
+  const bool should_retry = !response.result && response.result.error().code == Code::unavailable;
   if (should_retry) {
-    if (now >= not_before_) {  // the first refusal of this round
+    if (now >= retry_at_) {  // the first refusal of this round
       backoff_ = std::clamp(2 * backoff_, kMinLeaderBackoff, kMaxLeaderBackoff);
-      not_before_ = now + backoff_;
+      retry_at_ = now + backoff_;
     }
-    last_rejection_ = to_unavailable_error(reply.outcome.error());
+    last_rejection_ = to_unavailable_error(response.result.error());
   } else {
     backoff_ = {};
   }
   if (auto* proposal = std::get_if<Proposal>(&forwarded)) {
-    CHECK(outstanding_bytes_ >= proposal->bytes, outstanding_bytes_, proposal->bytes);
-    outstanding_bytes_ -= proposal->bytes;
+    CHECK(in_flight_bytes_ >= proposal->size_bytes, in_flight_bytes_, proposal->size_bytes);
+    in_flight_bytes_ -= proposal->size_bytes;
     if (should_retry) {
       // The leader may have written the command before it gave up. Proposing it again is safe: StateMachine::apply().
-      proposal->in_doubt = proposal->in_doubt || !is_definitely_not_applied(reply.outcome.error());
+      proposal->outcome_unknown = proposal->outcome_unknown || !is_definitely_not_applied(response.result.error());
       std::vector<Proposal> batch;
       batch.push_back(std::move(*proposal));
       return proposals_.requeue(std::move(batch));
     }
-    proposals_.release(1, proposal->bytes);
-    if (!reply.outcome) {
+    proposals_.release_capacity(1, proposal->size_bytes);
+    if (!response.result) {
       proposals_.record_failures(1);
-      const bool in_doubt = proposal->in_doubt || !is_definitely_not_applied(reply.outcome.error());
-      return proposal->on_response(std::unexpected(with_outcome_details(std::move(reply.outcome).error(), in_doubt)), 0);
+      const bool in_doubt = proposal->outcome_unknown || !is_definitely_not_applied(response.result.error());
+      return proposal->on_response(std::unexpected(with_outcome_details(std::move(response.result).error(), in_doubt)), 0);
     }
     // Answered after this node has delivered the entry, so that later reads on this node see it.
-    pipeline_.when_delivered(reply.index, proposal->deadline,
-                             [on_response = std::move(proposal->on_response), outcome = std::move(reply.outcome),
-                              index = reply.index](Result<> delivered) mutable {
+    pipeline_.notify_when_delivered(response.index, proposal->deadline,
+                             [on_response = std::move(proposal->on_response), outcome = std::move(response.result),
+                              index = response.index](Result<> delivered) mutable {
                                if (!delivered) outcome = std::unexpected(std::move(delivered).error());
                                on_response(std::move(outcome), index);
                              });
     return;
   }
-  auto& pending = std::get<PendingChange>(forwarded);
+  auto& pending = std::get<PendingMembershipChange>(forwarded);
   if (should_retry) {
     changes_.push_back(std::move(pending));
-  } else if (!reply.outcome) {
-    pending.on_done(std::unexpected(std::move(reply.outcome).error()));
+  } else if (!response.result) {
+    pending.on_done(std::unexpected(std::move(response.result).error()));
   } else if (is_leadership_transfer(pending.change)) {
     pending.index = 1;  // done when this node sees the new leader
     changes_.push_back(std::move(pending));
   } else {
-    pending.on_done(reply.index);
+    pending.on_done(response.index);
   }
 }
 
 // --- cancelling ---
 
-void RequestRouter::resend_to(NodeId node) {
-  if (node == current_leader_) requeue_outstanding();
+void RequestRouter::resend_in_flight(NodeId node) {
+  if (node == current_leader_) requeue_in_flight();
 }
 
 // The former leader may not answer any more. Requests that can safely be repeated are sent again.
-void RequestRouter::requeue_outstanding() {
+void RequestRouter::requeue_in_flight() {
   std::vector<Proposal> proposals;
-  outstanding_bytes_ = 0;
-  for (auto& [id, forwarded] : std::exchange(outstanding_, {})) {
+  in_flight_bytes_ = 0;
+  for (auto& [id, forwarded] : std::exchange(in_flight_by_id_, {})) {
     if (auto* proposal = std::get_if<Proposal>(&forwarded)) {
-      proposal->in_doubt = true;
+      proposal->outcome_unknown = true;
       proposals.push_back(std::move(*proposal));
-    } else if (auto& pending = std::get<PendingChange>(forwarded); is_leadership_transfer(pending.change)) {
+    } else if (auto& pending = std::get<PendingMembershipChange>(forwarded); is_leadership_transfer(pending.change)) {
       changes_.push_back(std::move(pending));
     } else {
       pending.on_done(std::unexpected(change_outcome_unknown_error()));
@@ -310,7 +310,7 @@ void RequestRouter::requeue_outstanding() {
 void RequestRouter::on_leadership_lost(const Error& error, Index commit_index) {
   proposals_.requeue(pipeline_.reclaim_in_flight(error));
   proposals_.reject_waiting(error, [](const Proposal& proposal) { return proposal.from_peer; });
-  for (PendingChange& pending : std::exchange(changes_, {})) {
+  for (PendingMembershipChange& pending : std::exchange(changes_, {})) {
     if (pending.index == 0 && pending.from_peer) {
       pending.on_done(std::unexpected(no_leader_error()));
     } else if (pending.index == 0 || is_leadership_transfer(pending.change)) {
@@ -325,16 +325,16 @@ void RequestRouter::on_leadership_lost(const Error& error, Index commit_index) {
 
 void RequestRouter::reject_all(const Error& error) {
   on_leadership_lost(error, 0);
-  requeue_outstanding();
-  forwarder_.expire(SteadyTime::max(), error);
+  requeue_in_flight();
+  forwarder_.expire_requests(SteadyTime::max(), error);
   drain_inbox();
   for (ReadBarrier& barrier : std::exchange(barriers_, {}))
     barrier.on_done(std::unexpected(error));
-  for (PendingChange& pending : std::exchange(changes_, {}))
+  for (PendingMembershipChange& pending : std::exchange(changes_, {}))
     pending.on_done(std::unexpected(error));
 }
 
-Error RequestRouter::change_timeout_error(const PendingChange& pending, const Error& error) {
+Error RequestRouter::change_timeout_error(const PendingMembershipChange& pending, const Error& error) {
   if (pending.index != 0) {
     return is_leadership_transfer(pending.change) ? Error(errors::NewLeaderNotKnownYet{})
                                              : Error(errors::MembershipChangeNotCommittedYet{});
@@ -342,38 +342,38 @@ Error RequestRouter::change_timeout_error(const PendingChange& pending, const Er
   return errors::MembershipChangeNotStarted{.cause = pending.last_error.value_or(error)};
 }
 
-void RequestRouter::expire(SteadyTime now, const std::optional<Error>& reason) {
+void RequestRouter::expire_requests(SteadyTime now, const std::optional<Error>& reason) {
   drain_inbox();
   const Error error = reason.value_or(no_leader_error());
-  forwarder_.expire(now, error);
+  forwarder_.expire_requests(now, error);
   proposals_.reject_waiting(error, [now](const Proposal& proposal) { return proposal.deadline <= now; });
   std::vector<Proposal> proposals;
   const auto is_expired = [now](const auto& pending) { return pending.deadline <= now; };
-  std::vector<PendingChange> changes = extract_if(changes_, is_expired);
+  std::vector<PendingMembershipChange> changes = extract_if(changes_, is_expired);
   std::vector<ReadBarrier> barriers = extract_if(barriers_, is_expired);
   for (auto& [context, waiting] : pending_reads_)
     std::ranges::move(extract_if(waiting, is_expired), std::back_inserter(barriers));
   std::erase_if(pending_reads_, [](const auto& read) { return read.second.empty(); });
-  for (auto it = outstanding_.begin(); it != outstanding_.end();) {
+  for (auto it = in_flight_by_id_.begin(); it != in_flight_by_id_.end();) {
     bool expired = true;
     if (auto* proposal = std::get_if<Proposal>(&it->second)) {
       expired = is_expired(*proposal);
-      proposal->in_doubt = proposal->in_doubt || expired;
+      proposal->outcome_unknown = proposal->outcome_unknown || expired;
       if (expired) {
-        outstanding_bytes_ -= proposal->bytes;
+        in_flight_bytes_ -= proposal->size_bytes;
         proposals.push_back(std::move(*proposal));
       }
     } else {
-      auto& pending = std::get<PendingChange>(it->second);
+      auto& pending = std::get<PendingMembershipChange>(it->second);
       expired = is_expired(pending);
       if (expired) changes.push_back(std::move(pending));
     }
-    it = expired ? outstanding_.erase(it) : std::next(it);
+    it = expired ? in_flight_by_id_.erase(it) : std::next(it);
   }
   proposals_.reject(std::move(proposals), error);
   for (ReadBarrier& barrier : barriers)
     barrier.on_done(std::unexpected(error));
-  for (PendingChange& pending : changes)
+  for (PendingMembershipChange& pending : changes)
     pending.on_done(std::unexpected(change_timeout_error(pending, error)));
 }
 

@@ -18,7 +18,7 @@ class SnapshotTest : public LogFixture {
  protected:
   Options often(unsigned entries = 20) const {
     Options changed = options();
-    changed.snapshot_after_entries = entries;
+    changed.snapshot_threshold_entries = entries;
     changed.trailing_entries = 5;
     return changed;
   }
@@ -42,7 +42,7 @@ TEST_F(SnapshotTest, CompactsTheLogAfterANumberOfEntries) {
 TEST_F(SnapshotTest, CompactsTheLogAfterANumberOfBytes) {
   FakeStateMachine state_machine;
   Options by_bytes = options();
-  by_bytes.snapshot_after_bytes = 100'000;
+  by_bytes.snapshot_threshold_bytes = 100'000;
   auto log = open_log(by_bytes, state_machine);
   ASSERT_TRUE(log);
   EXPECT_TRUE(propose_async(*log, std::string(60'000, 'a')).get());
@@ -308,9 +308,9 @@ TEST_F(LargeState, KeepsTheLogIfTheStateCannotBeSynced) {
 // --- in a group ---
 
 TEST_F(ClusterTest, LaggingNodeInstallsASnapshot) {
-  prepare_cluster(3);
+  configure_cluster(3);
   for (auto& [id, node] : nodes) {
-    node.options.snapshot_after_entries = 100;
+    node.options.snapshot_threshold_entries = 100;
     node.options.trailing_entries = 10;
   }
   start_all();
@@ -320,21 +320,21 @@ TEST_F(ClusterTest, LaggingNodeInstallsASnapshot) {
   for (int i = 0; i < 10; ++i)
     propose_many(log(wait_for_leader()), 10 + 100 * i, 100);
   start(away);
-  expect_agreement();
+  expect_replicas_converge();
   EXPECT_GE(nodes[away].state_machine->restore_count, 1);
   stop(away);
   start(away);
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 // The state is too large to be copied each time the log is truncated.
 class LargeStateCluster : public ClusterTest {
  protected:
   void found_large(NodeNumber count) {
-    prepare_cluster(count);
+    configure_cluster(count);
     for (auto& [id, node] : nodes) {
       node.options.max_snapshot_copy_bytes = 0;
-      node.options.snapshot_after_entries = 100;
+      node.options.snapshot_threshold_entries = 100;
       node.options.trailing_entries = 10;
     }
   }
@@ -358,7 +358,7 @@ class LargeStateCluster : public ClusterTest {
   }
   // All running nodes apply the same entries, and truncate their logs there.
   void truncate_logs() {
-    expect_agreement();
+    expect_replicas_converge();
     EXPECT_TRUE(eventually([&] {
       std::set<Index> indexes;
       for (auto& [id, node] : nodes) {
@@ -383,7 +383,7 @@ class LargeStateCluster : public ClusterTest {
       ASSERT_TRUE(eventually([&] { return nodes[id].state_machine->restore_count >= 1; }))
           << "node " << id << " has no state in term " << log(id).status().term;
     }
-    expect_agreement();
+    expect_replicas_converge();
     for (auto& [id, node] : nodes) {
       expect_all(id, count);
       EXPECT_EQ(log(id).status().error, "");
@@ -406,7 +406,7 @@ TEST_F(LargeStateCluster, NodeCatchesUpFromTheLog) {
   stop(away);
   write(200);
   start(away);
-  expect_agreement();
+  expect_replicas_converge();
   // After an election a snapshot is correct too: the new leader does not know which entries this node lacks.
   if (log(away).status().term != term) return;
   EXPECT_EQ(nodes[away].state_machine->restore_count, 0);
@@ -417,7 +417,7 @@ TEST_F(LargeStateCluster, NodeCatchesUpFromTheLog) {
 TEST_F(LargeStateCluster, LaggingNodeInstallsACopyDuringWrites) {
   found_large(3);
   for (auto& [id, node] : nodes)
-    node.options.snapshot_after_bytes =
+    node.options.snapshot_threshold_bytes =
         2000;  // the limit for the entries that the leader keeps for a disconnected node
   start_all();
   const NodeNumber away = find_follower();
@@ -426,12 +426,12 @@ TEST_F(LargeStateCluster, LaggingNodeInstallsACopyDuringWrites) {
   write(200);
   start(away);
   write(1200);
-  expect_agreement();
+  expect_replicas_converge();
   EXPECT_GE(nodes[away].state_machine->restore_count, 1);
   expect_all(away, 2200);
   stop(away);
   start(away);
-  expect_agreement();
+  expect_replicas_converge();
 }
 
 TEST_F(LargeStateCluster, NodeThatLostItsStateFetchesItFromAnother) {
@@ -442,16 +442,16 @@ TEST_F(LargeStateCluster, NodeThatLostItsStateFetchesItFromAnother) {
   for (const bool is_leader : {false, true}) {
     for (const bool idle : {false, true}) {
       SCOPED_TRACE(fmt::format("leads {}, idle {}", is_leader, idle));
-      expect_agreement();
+      expect_replicas_converge();
       const NodeNumber lost = is_leader ? wait_for_leader() : find_follower();
       stop(lost);
       lose_state(lost);
       start(lost);
       if (!idle) write(std::exchange(written, written + 300), 300);
       EXPECT_TRUE(eventually([&] { return nodes[lost].state_machine->restore_count >= 1; }));
-      expect_agreement();
+      expect_replicas_converge();
       expect_all(lost, written);
-      EXPECT_EQ(membership(lost, lost), Membership::voter);
+      EXPECT_EQ(membership(lost, lost), MemberType::voter);
     }
   }
 }
@@ -461,7 +461,7 @@ TEST_F(LargeStateCluster, TwoOfThreeNodesThatLostTheirStateFetchItFromTheThird) 
   found_large(3);
   start_all();
   write(0);
-  expect_agreement();  // a write needs only two nodes
+  expect_replicas_converge();  // a write needs only two nodes
   stop(3);
   propose_many(log(wait_for_leader()), 1000, 20);
   stop_all_and_lose_states_except({3});
@@ -489,7 +489,7 @@ TEST_F(LargeStateCluster, NodeWithTheOnlyStateCatchesUpFromTheFirstEntryThatWasK
 
 TEST_F(LargeStateCluster, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarliest) {
   found_large(3);
-  nodes[2].options.snapshot_after_entries = 0;
+  nodes[2].options.snapshot_threshold_entries = 0;
   start_all();
   write(0, 50);
   truncate_logs();
@@ -497,7 +497,7 @@ TEST_F(LargeStateCluster, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarli
   start(1);
   start(2);
   write(50, 500);
-  expect_agreement();
+  expect_replicas_converge();
   stop_all_and_lose_states_except({3});
   nodes[2].options.election_timeout *= 10;  // node 1 is elected, and no longer has the entries that node 3 needs
   start_all();
@@ -508,7 +508,7 @@ TEST_F(LargeStateCluster, NodeWithTheOnlyStateCatchesUpFromTheLogThatBeginsEarli
 TEST_F(LargeStateCluster, LeaderStaysAndReportsThatTheOnlyStateIsTooOld) {
   found_large(3);
   start_all();
-  expect_agreement();
+  expect_replicas_converge();
   stop_all();
   start(1);
   start(2);
@@ -537,8 +537,8 @@ TEST_F(LargeStateCluster, ObserverWithTheOnlyStateCanBePromoted) {
   found_large(3);
   start_all();
   ASSERT_TRUE(eventually([&] {
-    return change_membership(3, {.kind = MembershipChange::Kind::demote, .node = 3}) ||
-           (!log(3).status().members.empty() && membership(3, 3) == Membership::observer);
+    return change_membership(3, {.kind = MembershipChange::Kind::demote, .node_id = 3}) ||
+           (!log(3).status().members.empty() && membership(3, 3) == MemberType::observer);
   }));
   write(0, 50);
   truncate_logs();
@@ -547,7 +547,7 @@ TEST_F(LargeStateCluster, ObserverWithTheOnlyStateCanBePromoted) {
   ASSERT_TRUE(leader_reports("cluster promote 3")) << "in term " << log(1).status().term;
   // After a change of the leader, the outcome of a request is unknown.
   ASSERT_TRUE(eventually([&] {
-    return change_membership(3, {.kind = MembershipChange::Kind::promote, .node = 3}) || membership(3, 3) != Membership::observer;
+    return change_membership(3, {.kind = MembershipChange::Kind::promote, .node_id = 3}) || membership(3, 3) != MemberType::observer;
   }));
   expect_recovery({1, 2}, 50);
 }
@@ -588,11 +588,11 @@ TEST_F(LargeStateCluster, NodeWithTheOnlyStateKeepsLeadershipAndVote) {
       return !done && reason.matches(done.error());
     });
   };
-  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::transfer_leadership, .node = 1},
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::transfer_leadership, .node_id = 1},
                          HasReason("node_without_state_cannot_lead", {{"node", 1}})));
   EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::step_down}, HasReason("no_other_voter_can_lead")));
-  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::remove, .node = 3}, HasReason("only_voter_with_state")));
-  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::demote, .node = 3}, HasReason("only_voter_with_state")));
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::remove, .node_id = 3}, HasReason("only_voter_with_state")));
+  EXPECT_TRUE(is_rejected({.kind = MembershipChange::Kind::demote, .node_id = 3}, HasReason("only_voter_with_state")));
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ void StateHashChecker::record_applied(IndexedHash result) {
   local_hashes_.push_back(result);
 }
 
-void StateHashChecker::on_report(MemberId from, const HashReport& report) {
+void StateHashChecker::on_report(MemberId from, const StateHashReport& report) {
   PeerState& peer = peers_[from];
   if (report.applied.index == 0) peer = {};  // it has no state
   check_peer(peer);
@@ -39,7 +39,7 @@ std::optional<bool> StateHashChecker::take_and_compare(IndexedHash& remote) cons
 }
 
 void StateHashChecker::check_peer(PeerState& peer) {
-  const HashReport pending = peer.pending;
+  const StateHashReport pending = peer.pending;
   if (const std::optional<bool> equal = take_and_compare(peer.pending.applied)) {
     peer.diverged = !*equal;
     if (*equal) peer.last_match = pending.applied;
@@ -47,7 +47,7 @@ void StateHashChecker::check_peer(PeerState& peer) {
   if (take_and_compare(peer.pending.confirmed) == std::optional(false)) diverged_index_ = pending.confirmed.index;
 }
 
-StateHashChecker::CheckResult StateHashChecker::compare(const MemberList& members, MemberId self) {
+StateHashChecker::CheckResult StateHashChecker::compare_with_peers(const MemberList& members, MemberId self) {
   std::erase_if(peers_, [&](const auto& peer) { return members.find(peer.first) == nullptr; });
   CheckResult result;
   result.report.applied = local_hashes_.back();
@@ -57,10 +57,10 @@ StateHashChecker::CheckResult StateHashChecker::compare(const MemberList& member
     if (member.id != self) {
       PeerState& peer = peers_[member.id];
       check_peer(peer);
-      if (peer.diverged) result.diverged_members.push_back(member.node);
+      if (peer.diverged) result.diverged_members.push_back(member.node_id);
       last_match = peer.last_match;
     }
-    if (member.membership == Membership::voter) voter_hashes.push_back(last_match);
+    if (member.type == MemberType::voter) voter_hashes.push_back(last_match);
   }
   std::ranges::sort(voter_hashes, std::ranges::greater(), &IndexedHash::index);
   if (!voter_hashes.empty()) result.report.confirmed = voter_hashes[voter_hashes.size() / 2];

@@ -25,9 +25,9 @@ struct IndexedHash {
   friend bool operator==(const IndexedHash&, const IndexedHash&) = default;
 };
 
-struct HashReport {
+struct StateHashReport {
   IndexedHash applied, confirmed;
-  friend bool operator==(const HashReport&, const HashReport&) = default;
+  friend bool operator==(const StateHashReport&, const StateHashReport&) = default;
 };
 
 class StateHashChecker {
@@ -37,18 +37,18 @@ class StateHashChecker {
 
   void reset(IndexedHash state);  // after the machine was opened, rolled back or restored
   void record_applied(IndexedHash result);
-  void on_report(MemberId from, const HashReport& report);
+  void on_report(MemberId from, const StateHashReport& report);
 
   struct CheckResult {
-    HashReport report;              // for the other members
+    StateHashReport report;              // for the other members
     std::vector<NodeId> diverged_members;  // members whose last compared hash was another one
     Index diverged_index = 0;          // the majority has another hash at this entry; 0: not known
   };
-  CheckResult compare(const MemberList& members, MemberId self);
+  CheckResult compare_with_peers(const MemberList& members, MemberId self);
 
  private:
   struct PeerState {
-    HashReport pending;  // until this node has applied these entries
+    StateHashReport pending;  // until this node has applied these entries
     IndexedHash last_match;
     bool diverged = false;
   };

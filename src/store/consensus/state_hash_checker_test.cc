@@ -15,7 +15,7 @@ class StateHashCheckerTest : public testing::Test {
   void start(const std::vector<std::uint64_t>& hashes) {
     for (const std::uint64_t hash : hashes) {
       const MemberId id = members_.items.size() + 1;
-      members_.items.push_back({.id = id, .node = NodeId(static_cast<int>(id))});
+      members_.items.push_back({.id = id, .node_id = NodeId(static_cast<int>(id))});
       nodes_[id].reset({.index = 1, .hash = hash});
     }
   }
@@ -25,7 +25,7 @@ class StateHashCheckerTest : public testing::Test {
   }
   void exchange_reports() {
     for (auto& [from, sender] : nodes_) {
-      const HashReport report = sender.compare(members_, from).report;
+      const StateHashReport report = sender.compare_with_peers(members_, from).report;
       for (auto& [to, receiver] : nodes_) {
         if (to != from) receiver.on_report(from, report);
       }
@@ -36,11 +36,11 @@ class StateHashCheckerTest : public testing::Test {
       exchange_reports();
     std::vector<MemberId> found;
     for (auto& [id, node] : nodes_) {
-      if (node.compare(members_, id).diverged_index != 0) found.push_back(id);
+      if (node.compare_with_peers(members_, id).diverged_index != 0) found.push_back(id);
     }
     return found;
   }
-  std::size_t differing_from(MemberId id) { return nodes_[id].compare(members_, id).diverged_members.size(); }
+  std::size_t differing_from(MemberId id) { return nodes_[id].compare_with_peers(members_, id).diverged_members.size(); }
 
   MemberList members_;
   std::map<MemberId, StateHashChecker> nodes_;
@@ -90,7 +90,7 @@ TEST_F(StateHashCheckerTest, OutvoteNoNodeOfTwoEqualHalves) {
 
 TEST_F(StateHashCheckerTest, CountOnlyVotersForTheMajority) {
   start({7, 8, 8});
-  members_.items[1].membership = members_.items[2].membership = Membership::observer;
+  members_.items[1].type = members_.items[2].type = MemberType::observer;
   EXPECT_THAT(outvoted(), testing::ElementsAre(2u, 3u));
 }
 

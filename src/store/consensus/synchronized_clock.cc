@@ -50,10 +50,10 @@ void SynchronizedClock::set_members(const NodeId& self, const std::vector<NodeId
     const auto known = before.find(node);
     peer_offsets_[node] = known == before.end() ? std::nullopt : known->second;
   }
-  update_limits();
+  update_offset_bounds();
 }
 
-void SynchronizedClock::update_limits() {
+void SynchronizedClock::update_offset_bounds() {
   std::vector<Offset> known;
   std::size_t members = 1;
   for (const auto& [node, offset] : peer_offsets_) {
@@ -64,8 +64,8 @@ void SynchronizedClock::update_limits() {
   std::ranges::sort(known);
   const std::size_t majority = members / 2 + 1;
   const bool is_known = known.size() >= majority;
-  min_offset_ms_ = is_known ? (known[known.size() - majority] - kTolerance).count() : -kNoLimit;
-  max_offset_ms_ = is_known ? (known[majority - 1] + kTolerance).count() : kNoLimit;
+  min_offset_ms_ = is_known ? (known[known.size() - majority] - kSkewTolerance).count() : -kNoLimit;
+  max_offset_ms_ = is_known ? (known[majority - 1] + kSkewTolerance).count() : kNoLimit;
 }
 
 std::vector<ClockSkew> SynchronizedClock::skews() const {
@@ -85,7 +85,7 @@ std::vector<ClockSkew> SynchronizedClock::skews() const {
       if (other != node) others.push_back(other_offset);
     }
     const Offset ahead = distance_from_median(std::move(others), offset);
-    if (std::chrono::abs(ahead) >= kTolerance) found.push_back({.node = node, .offset = ahead});
+    if (std::chrono::abs(ahead) >= kSkewTolerance) found.push_back({.node = node, .offset = ahead});
   }
   return found;
 }
@@ -97,7 +97,7 @@ std::string SynchronizedClock::make_ping() const {
 }
 
 std::string SynchronizedClock::make_pong(std::string_view request) const {
-  const auto in = parse_as<peer::Ping>(request);
+  const auto in = parse_proto<peer::Ping>(request);
   if (!in || !in->has_sent_ms()) return {};
   peer::Pong out;
   out.set_ping_sent_ms(in->sent_ms());
@@ -106,10 +106,10 @@ std::string SynchronizedClock::make_pong(std::string_view request) const {
 }
 
 void SynchronizedClock::on_pong(const NodeId& from, std::string_view response) {
-  const auto in = parse_as<peer::Pong>(response);
+  const auto in = parse_proto<peer::Pong>(response);
   if (!in || !in->has_wall_ms()) return;
   const milliseconds sent_at(in->ping_sent_ms()), wall(in->wall_ms()), now = milliseconds_since_epoch(local_clock_.now());
-  if (sent_at < milliseconds(0) || sent_at > now || now - sent_at >= kTolerance) return;
+  if (sent_at < milliseconds(0) || sent_at > now || now - sent_at >= kSkewTolerance) return;
   if (wall < milliseconds(0) || wall > kMaxWallTime) return;
   const std::lock_guard lock(mutex_);
   const auto node = peer_offsets_.find(from);
@@ -117,7 +117,7 @@ void SynchronizedClock::on_pong(const NodeId& from, std::string_view response) {
   // The other node has read its clock at some time between `sent_at` and `now`. A ping that has waited behind a long
   // message is not answered in the middle, so a known offset changes only as far as this response proves.
   node->second = std::clamp(node->second.value_or(wall - (sent_at + now) / 2), wall - now, wall - sent_at);
-  update_limits();
+  update_offset_bounds();
 }
 
 }  // namespace cc::consensus

@@ -25,11 +25,11 @@ struct ClockSkew {
 };
 
 // The clock of this node. If a majority of the nodes has another time, the difference is corrected, except for
-// kTolerance. A group of two nodes has no such majority, so each keeps its time there. The other clocks are compared
+// kSkewTolerance. A group of two nodes has no such majority, so each keeps its time there. The other clocks are compared
 // with the monotonic clock of this node, so a jump of its own wall clock has no effect. Thread-safe.
 class SynchronizedClock final : public Clock {
  public:
-  static constexpr std::chrono::milliseconds kTolerance{1000};
+  static constexpr std::chrono::milliseconds kSkewTolerance{1000};
 
   explicit SynchronizedClock(const Clock& local_clock) : local_clock_(local_clock) {}
   SteadyTime now() const override { return local_clock_.now(); }
@@ -39,7 +39,7 @@ class SynchronizedClock final : public Clock {
 
   // `self` may be in `members`. Clocks of other nodes are ignored. Only `voters` correct the time; empty: all members.
   void set_members(const NodeId& self, const std::vector<NodeId>& members, std::vector<NodeId> voters = {});
-  // The members whose clocks differ from those of the others by kTolerance or more.
+  // The members whose clocks differ from those of the others by kSkewTolerance or more.
   std::vector<ClockSkew> skews() const;
 
   // How the clock of another node is read: it answers the content of make_ping() with that of make_pong().
@@ -53,7 +53,7 @@ class SynchronizedClock final : public Clock {
   static constexpr std::int64_t kNoLimit = std::numeric_limits<std::int64_t>::max();
 
   Offset local_offset() const;
-  void update_limits();  // requires: mutex_ is held
+  void update_offset_bounds();  // requires: mutex_ is held
 
   const Clock& local_clock_;
   std::atomic<std::int64_t> min_offset_ms_ = -kNoLimit, max_offset_ms_ = kNoLimit;  // of the offset, in milliseconds

@@ -66,7 +66,7 @@ TEST_F(SynchronizedClockTest, CorrectsAClockThatAllOthersContradict) {
   nodes.at(2).local.shift = -2h;
   compare();
   EXPECT_EQ(ahead(1), 0ms);
-  EXPECT_EQ(ahead(2), -SynchronizedClock::kTolerance);
+  EXPECT_EQ(ahead(2), -SynchronizedClock::kSkewTolerance);
   EXPECT_EQ(ahead(3), 0ms);
   for (auto& [id, node] : nodes)
     EXPECT_THAT(node.clock.skews(), ElementsAre(ClockSkew{.node = 2, .offset = -2h})) << id;
@@ -76,7 +76,7 @@ TEST_F(SynchronizedClockTest, IgnoresAJumpOfTheOwnClockAtOnce) {
   form(5);
   compare();
   nodes.at(4).local.shift = 24h * 365;
-  EXPECT_EQ(ahead(4), SynchronizedClock::kTolerance);
+  EXPECT_EQ(ahead(4), SynchronizedClock::kSkewTolerance);
   nodes.at(4).local.shift = 0ms;
   EXPECT_EQ(ahead(4), 0ms);
 }
@@ -141,7 +141,7 @@ TEST_F(SynchronizedClockTest, IgnoresResponsesThatSayNothing) {
   SynchronizedClock& clock = nodes.at(1).clock;
   const std::string request = clock.make_ping();
   const std::string response = nodes.at(2).clock.make_pong(request);
-  nodes.at(1).local.steady += SynchronizedClock::kTolerance;
+  nodes.at(1).local.steady += SynchronizedClock::kSkewTolerance;
   for (const int other : {2, 3}) {
     clock.on_pong(other, "");        // of a node that compares no clocks
     clock.on_pong(other, response);  // it was under way for too long

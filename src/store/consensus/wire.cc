@@ -8,7 +8,7 @@
 
 namespace cc::consensus {
 
-peer::Error to_wire(const Error& error) {
+peer::Error to_proto(const Error& error) {
   peer::Error out;
   out.set_code(std::string(to_string(error.code)));
   out.set_message(error.message);
@@ -17,11 +17,11 @@ peer::Error to_wire(const Error& error) {
   return out;
 }
 
-Error from_wire(const peer::Error& error) {
+Error from_proto(const peer::Error& error) {
   boost::json::object object{{"code", error.code()}, {"message", error.message()}};
   if (!error.reason().empty()) {
     object["reason"] = error.reason();
-    object["values"] = parse_object_or_empty(error.values());
+    object["values"] = parse_json_object_or_empty(error.values());
   }
   return error_from_json(object).value();  // it limits what the values can make of a sentence
 }

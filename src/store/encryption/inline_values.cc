@@ -90,11 +90,11 @@ std::string escape_xml_text(std::string_view text) {
   return out;
 }
 
-// How transform_strings() and escape_xml_text() write a value within a text of this format, without the quotes around it.
+// How transform_string_values() and escape_xml_text() write a value within a text of this format, without the quotes around it.
 std::string escape_for_format(Format format, std::string_view value) {
   if (format == Format::text) return std::string(value);
   if (format == Format::xml) return escape_xml_text(value);
-  const std::string notation = candidate_literals(format, "\"", value).front();
+  const std::string notation = make_literal_candidates(format, "\"", value).front();
   return format == Format::properties ? notation : notation.substr(1, notation.size() - 2);
 }
 
@@ -115,11 +115,11 @@ std::unexpected<Error> line_error(const auto& error) {
                          boost::json::object{{"line", error.line.json().template to_number<std::size_t>()}}));
 }
 
-// The keys and values as a client reads them; the content passes check_format().
-FlatKeys flatten_keys(Format format, std::string_view content) {
-  FlatKeys keys;
+// The keys and values as a client reads them; the content passes validate_syntax().
+FlatKeyValues flatten_keys(Format format, std::string_view content) {
+  FlatKeyValues keys;
   if (!can_flatten(format)) return keys;
-  auto documents = flatten(format, content);
+  auto documents = flatten_config(format, content);
   if (!documents) return keys;
   for (FlatDocument& document : *documents)
     std::ranges::move(document.keys, std::back_inserter(keys));
@@ -138,10 +138,10 @@ Result<> validate_positions(Format format, std::string_view content) {
   }
   const auto placeholder = [](std::string_view) { return std::optional<std::string>("x: \"#'"); };
   const auto decrypted =
-      transform_strings(format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
+      transform_string_values(format, content, [&](std::string_view text) { return replace_values(text, placeholder); });
   if (!decrypted) return fail(errors::SealedValueMisplaced{});
-  FlatKeys expected = flatten_keys(format, content);
-  for (FlatKey& entry : expected) {
+  FlatKeyValues expected = flatten_keys(format, content);
+  for (FlatKeyValue& entry : expected) {
     if (!find_encrypted_value(entry.key, 0).empty()) return fail(errors::SealedValueMisplaced{});
     if (auto updated = replace_values(entry.value, placeholder)) entry.value = *std::move(updated);
   }
@@ -230,7 +230,7 @@ std::string encrypt_value(const Keyring& keyring, const ConfigAddress& address, 
 }
 
 std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_view scope, std::string_view content) {
-  if (keyring.size() < 2) return std::nullopt;
+  if (keyring.key_count() < 2) return std::nullopt;
   return replace_values(content, [&](std::string_view token) {
     return keyring.reencrypt_value(scope, decode_token(token)).transform(encode_token);
   });
@@ -240,7 +240,7 @@ std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_vie
   std::vector<std::string> ids;
   for (const std::string_view token : find_all_values(content)) {
     const std::string bytes = decode_token(token);
-    if (keyring.decrypt_value(scope, bytes)) ids.push_back(bytes.substr(0, kKeyIdSize));
+    if (keyring.decrypt_value(scope, bytes)) ids.push_back(bytes.substr(0, kKeyIdBytes));
   }
   return ids;
 }
@@ -248,7 +248,7 @@ std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_vie
 std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content) {
   const auto decrypt_token = [&](std::string_view token) { return decrypt_value(keyring, address, token); };
   if (can_flatten(format)) {
-    auto result = transform_strings(format, content, [&](std::string_view text) { return replace_values(text, decrypt_token); });
+    auto result = transform_string_values(format, content, [&](std::string_view text) { return replace_values(text, decrypt_token); });
     return result ? *std::move(result) : std::string(content);
   }
   if (format == Format::text) return replace_values(content, decrypt_token).value_or(std::string(content));
@@ -263,8 +263,8 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
 
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content) {
   const auto tokens = find_all_values(content);
-  if (tokens.size() > kMaxEncryptedValues) {
-    return fail(errors::TooManySealedValues{.count = tokens.size(), .limit = kMaxEncryptedValues});
+  if (tokens.size() > kMaxEncryptedValuesPerConfig) {
+    return fail(errors::TooManySealedValues{.count = tokens.size(), .limit = kMaxEncryptedValuesPerConfig});
   }
   if (const std::string_view part = find_truncated_value(content); !part.empty())
     return line_error(errors::SealedValueIncomplete{.line = line_number_at(content, part)});
@@ -272,22 +272,22 @@ Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& 
     if (decrypt_value(keyring, address, token)) continue;
     return line_error(errors::SealedValueOutOfScope{.line = line_number_at(content, token), .scope = value_scope(address)});
   }
-  if (format != Format::text && estimate_parse_cost(format, content, kMaxDocumentParsingCost) > kMaxDocumentParsingCost)
-    return fail(errors::TooLargeForSealedValues{.limit = format_size(kMaxDocumentParsingCost)});
+  if (format != Format::text && estimate_parse_cost(format, content, kMaxDocumentParseCost) > kMaxDocumentParseCost)
+    return fail(errors::TooLargeForSealedValues{.limit = format_size(kMaxDocumentParseCost)});
   return validate_positions(format, content);
 }
 
-std::string rescope_values(const Keyring& keyring, const ConfigAddress& from, std::string_view content, const ConfigAddress& to,
-                        std::string_view previous) {
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content, const ConfigAddress& target,
+                        std::string_view target_content) {
   std::map<std::string, std::string> encrypted;  // by value
-  for (const std::string_view token : find_all_values(previous)) {
-    if (auto value = decrypt_value(keyring, to, token)) encrypted.emplace(*std::move(value), token);
+  for (const std::string_view token : find_all_values(target_content)) {
+    if (auto value = decrypt_value(keyring, target, token)) encrypted.emplace(*std::move(value), token);
   }
   const auto rescope = [&](std::string_view token) -> std::optional<std::string> {
-    auto value = decrypt_value(keyring, from, token);
+    auto value = decrypt_value(keyring, source, token);
     if (!value) return std::nullopt;
     const auto [known, is_new] = encrypted.try_emplace(*std::move(value));
-    if (is_new) known->second = encrypt_value(keyring, to, known->first);
+    if (is_new) known->second = encrypt_value(keyring, target, known->first);
     return known->second;
   };
   return replace_values(content, rescope).value_or(std::string(content));
@@ -296,17 +296,17 @@ std::string rescope_values(const Keyring& keyring, const ConfigAddress& from, st
 Result<> check_no_plaintext_downgrade(const ConfigAddress& address, Document previous, Document updated, const Deadline& deadline) {
   TRYV(check_encryption_deadline(deadline));
   // The same document can also be declared as text.
-  if (!can_flatten(updated.format) && can_flatten(previous.format) && check_format(previous.format, updated.content))
+  if (!can_flatten(updated.format) && can_flatten(previous.format) && validate_syntax(previous.format, updated.content))
     updated.format = previous.format;
-  const FlatKeys old = flatten_keys(previous.format, previous.content), current = flatten_keys(updated.format, updated.content);
-  const auto count = [](const FlatKeys& keys, std::string_view encrypted) {
-    return std::ranges::count_if(keys, [&](const FlatKey& entry) { return entry.value.contains(encrypted); });
+  const FlatKeyValues old = flatten_keys(previous.format, previous.content), current = flatten_keys(updated.format, updated.content);
+  const auto count = [](const FlatKeyValues& keys, std::string_view encrypted) {
+    return std::ranges::count_if(keys, [&](const FlatKeyValue& entry) { return entry.value.contains(encrypted); });
   };
-  for (const FlatKey& old_entry : old) {
+  for (const FlatKeyValue& old_entry : old) {
     const auto encrypted = find_all_values(old_entry.value);
     if (encrypted.empty()) continue;
     TRYV(check_encryption_deadline(deadline));
-    const auto same = std::ranges::find(current, old_entry.key, &FlatKey::key);
+    const auto same = std::ranges::find(current, old_entry.key, &FlatKeyValue::key);
     if (same == current.end() || same->value.empty() || find_all_values(same->value).size() >= encrypted.size()) continue;
     // Values can also move to other keys, for example in a list with a new item.
     if (std::ranges::all_of(encrypted, [&](std::string_view token) { return count(current, token) >= count(old, token); }))
@@ -324,7 +324,7 @@ Result<std::string> restore_encrypted_values(const Keyring& keyring, const Confi
     out = restore_unchanged_lines(displayed_lines(keyring, address, previous), out);
   TRYV(check_encryption_deadline(deadline));
   if (can_flatten(updated.format)) {
-    auto encrypted = transform_strings(updated.format, out, [&](std::string_view text) { return replace_known_values(text, known); });
+    auto encrypted = transform_string_values(updated.format, out, [&](std::string_view text) { return replace_known_values(text, known); });
     if (!encrypted && policy == PlaintextPolicy::reject) return encrypted;
     if (encrypted) out = *std::move(encrypted);
   } else {

@@ -20,9 +20,9 @@
 
 namespace cc::encryption {
 
-inline constexpr std::size_t kMaxEncryptedValues = 100;  // per config
+inline constexpr std::size_t kMaxEncryptedValuesPerConfig = 100;  // per config
 // The estimate_parse_cost() of a document with such values. The log of each node parses it, and all changes wait meanwhile.
-inline constexpr std::size_t kMaxDocumentParsingCost = 64u << 10;
+inline constexpr std::size_t kMaxDocumentParseCost = 64u << 10;
 
 // Also true for an incomplete value.
 bool has_encrypted_values(std::string_view content);
@@ -37,14 +37,14 @@ std::string decrypt_values(const Keyring& keyring, const ConfigAddress& address,
 
 // invalid_argument if a value was sealed for another application or environment, or is at a position where
 // decrypt_values() cannot write it, or if there are too many values, or the document is too large. requires: `content`
-// passes check_format()
+// passes validate_syntax()
 Result<> validate_encrypted_values(const Keyring& keyring, const ConfigAddress& address, Format format, std::string_view content);
 
-// Converts the content of a config of `from` for a config of `to`: its sealed values are encrypted again for that
-// place. `previous`: the current content there, or "". Sealed values that have not changed since `previous` keep their
+// Converts the content of a config of `source` for a config of `target`: its sealed values are encrypted again for that
+// place. `target_content`: the current content there, or "". Sealed values that have not changed since `target_content` keep their
 // text. Values that cannot be decrypted are not replaced.
-std::string rescope_values(const Keyring& keyring, const ConfigAddress& from, std::string_view content, const ConfigAddress& to,
-                        std::string_view previous);
+std::string reencrypt_values_for_target(const Keyring& keyring, const ConfigAddress& source, std::string_view content, const ConfigAddress& target,
+                        std::string_view target_content);
 
 // The content with Keyring::reencrypt_value() for each value. Nothing if none has changed. `scope`:
 // "environment/application".
@@ -52,7 +52,7 @@ std::optional<std::string> reencrypt_values(const Keyring& keyring, std::string_
 // The id of the key of each value that can be decrypted.
 std::vector<std::string> collect_key_ids(const Keyring& keyring, std::string_view scope, std::string_view content);
 
-// A document that passes check_format().
+// A document that passes validate_syntax().
 struct Document {
   Format format = Format::text;
   std::string_view content;

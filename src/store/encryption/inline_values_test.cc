@@ -11,7 +11,7 @@
 namespace cc::encryption {
 namespace {
 
-const Keyring kKeys = Keyring::create();
+const Keyring kKeys = Keyring::generate();
 const ConfigAddress kAddress{.environment = "dev", .application = "shop", .cluster = "default", .name = "application.yaml"};
 // Characters that are special in some format.
 constexpr std::string_view kHard = "a: \"b\" 'c' #d \\ {e}, [f] & <g> %h\ti\nj = é ";
@@ -21,9 +21,9 @@ std::string encrypted(std::string_view value) {
 }
 
 std::string read(Format format, const std::string& content, std::string_view key) {
-  const auto documents = flatten(format, decrypt_values(kKeys, kAddress, format, content));
+  const auto documents = flatten_config(format, decrypt_values(kKeys, kAddress, format, content));
   if (!documents) return "not valid: " + documents.error().message;
-  for (const FlatKey& entry : documents->front().keys) {
+  for (const FlatKeyValue& entry : documents->front().keys) {
     if (entry.key == key) return entry.value;
   }
   return "there is no such key";
@@ -64,14 +64,14 @@ TEST(SealedValues, AreRejectedByPositionAndNeverByValue) {
     EXPECT_THAT(refused(Format::xml, "<a><![CDATA[" + encrypted(value) + "]]></a>"), HasReason("sealed_value_in_cdata"));
   }
   std::string many;
-  for (std::size_t i = 0; i <= kMaxEncryptedValues; ++i)
+  for (std::size_t i = 0; i <= kMaxEncryptedValuesPerConfig; ++i)
     many += fmt::format("a{}={}\n", i, encrypted("x"));
   EXPECT_THAT(refused(Format::properties, many), HasReason("too_many_sealed_values"));
 }
 
 TEST(SealedValues, AreRefusedInADocumentThatIsSlowToParse) {
   const std::string line = "password: " + encrypted("x") + "\n";
-  const std::string at_limit = line + std::string(kMaxDocumentParsingCost - line.size(), '#');
+  const std::string at_limit = line + std::string(kMaxDocumentParseCost - line.size(), '#');
   EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, Format::yaml, at_limit));
   EXPECT_TRUE(validate_encrypted_values(kKeys, kAddress, Format::text, at_limit + "#"));
   std::string aliases = line + "l0: &l0 [1, 1]\n";

@@ -26,7 +26,7 @@ constexpr std::size_t kPadding = 256;  // because the size of a short secret hel
 
 constexpr std::size_t kValuePadding = 32;
 
-static_assert(kKeyIdSize == kLengthBytes);
+static_assert(kKeyIdBytes == kLengthBytes);
 
 const unsigned char* as_uchars(std::string_view bytes) {
   return reinterpret_cast<const unsigned char*>(bytes.data());
@@ -41,20 +41,20 @@ std::string encode_length(std::size_t number) {
   return bytes;
 }
 
-std::string aead_encrypt(std::string_view key, std::string_view nonce, std::string_view context, std::string_view plain) {
+std::string aead_encrypt(std::string_view key, std::string_view nonce, std::string_view encryption_context, std::string_view plain) {
   CHECK(key.size() == kKeyBytes && nonce.size() == kNonceBytes, key.size(), nonce.size());  // libsodium takes only pointers
   std::string ciphertext(plain.size() + kTagBytes, '\0');
-  crypto_aead_xchacha20poly1305_ietf_encrypt(as_mutable_uchars(ciphertext), nullptr, as_uchars(plain), plain.size(), as_uchars(context), context.size(),
+  crypto_aead_xchacha20poly1305_ietf_encrypt(as_mutable_uchars(ciphertext), nullptr, as_uchars(plain), plain.size(), as_uchars(encryption_context), encryption_context.size(),
                                              nullptr, as_uchars(nonce), as_uchars(key));
   return ciphertext;
 }
 
-std::optional<std::string> aead_decrypt(std::string_view key, std::string_view nonce, std::string_view context,
+std::optional<std::string> aead_decrypt(std::string_view key, std::string_view nonce, std::string_view encryption_context,
                                    std::string_view ciphertext) {
   if (key.size() != kKeyBytes || nonce.size() != kNonceBytes || ciphertext.size() < kTagBytes) return std::nullopt;
   std::string plain(ciphertext.size() - kTagBytes, '\0');
-  if (crypto_aead_xchacha20poly1305_ietf_decrypt(as_mutable_uchars(plain), nullptr, nullptr, as_uchars(ciphertext), ciphertext.size(), as_uchars(context),
-                                                 context.size(), as_uchars(nonce), as_uchars(key)) != 0) {
+  if (crypto_aead_xchacha20poly1305_ietf_decrypt(as_mutable_uchars(plain), nullptr, nullptr, as_uchars(ciphertext), ciphertext.size(), as_uchars(encryption_context),
+                                                 encryption_context.size(), as_uchars(nonce), as_uchars(key)) != 0) {
     return std::nullopt;
   }
   return plain;
@@ -66,13 +66,13 @@ std::string derive_wrapping_key(std::string_view encryption_key) {
 }
 
 // The part of a place that selects the data key.
-std::string_view context_environment(std::string_view context) {
-  return context.substr(0, context.find('/'));
+std::string_view context_environment(std::string_view encryption_context) {
+  return encryption_context.substr(0, encryption_context.find('/'));
 }
 
 // "environment/application" of the key of a config.
-std::string_view context_scope(std::string_view context) {
-  return context.substr(0, context.find('/', context_environment(context).size() + 1));
+std::string_view context_scope(std::string_view encryption_context) {
+  return encryption_context.substr(0, encryption_context.find('/', context_environment(encryption_context).size() + 1));
 }
 
 // Differs from the keys of all configs.
@@ -107,11 +107,11 @@ struct WrappedEntry {
 };
 constexpr std::string_view kCompleteWrap = "complete", kObserverWrap = "observer";
 
-std::vector<WrappedEntry> parse_wrapped_entries(std::string_view wrapped, std::string_view kind) {
+std::vector<WrappedEntry> parse_wrapped_entries(std::string_view wrapped_keyring, std::string_view kind) {
   std::vector<WrappedEntry> wraps;
-  const std::string_view ids = keyring_key_ids(wrapped);
+  const std::string_view ids = keyring_key_ids(wrapped_keyring);
   if (ids.empty()) return wraps;
-  for (const std::string& encoded : decode_list(wrapped.substr(kKeyringMagic.size() + 1 + ids.size()))) {
+  for (const std::string& encoded : decode_list(wrapped_keyring.substr(kKeyringMagic.size() + 1 + ids.size()))) {
     const std::vector<std::string> parts = decode_list(encoded);
     if (parts.size() == 3 && parts[0] == kind)
       wraps.push_back({.kind = parts[0], .public_key = parts[1], .bytes = parts[2]});
@@ -167,16 +167,16 @@ std::string derive_public_key(std::string_view encryption_key) {
   return to_hex(derive_box_key_pair(encryption_key).public_key);
 }
 
-bool can_unwrap(std::string_view wrapped, std::string_view encryption_key) {
-  return std::ranges::count(parse_wrapped_entries(wrapped, kCompleteWrap), derive_public_key(encryption_key), &WrappedEntry::public_key) != 0;
+bool can_unwrap_keyring(std::string_view wrapped_keyring, std::string_view encryption_key) {
+  return std::ranges::count(parse_wrapped_entries(wrapped_keyring, kCompleteWrap), derive_public_key(encryption_key), &WrappedEntry::public_key) != 0;
 }
 
-bool is_wrapped_only_by(std::string_view wrapped, std::string_view encryption_key) {
-  return can_unwrap(wrapped, encryption_key) && parse_wrapped_entries(wrapped, kCompleteWrap).size() == 1;
+bool is_wrapped_only_by(std::string_view wrapped_keyring, std::string_view encryption_key) {
+  return can_unwrap_keyring(wrapped_keyring, encryption_key) && parse_wrapped_entries(wrapped_keyring, kCompleteWrap).size() == 1;
 }
 
-Error secret_not_served_error(std::string_view context) {
-  return errors::SecretNotServedHere{.name = context, .environment = context_environment(context)};
+Error secret_not_served_error(std::string_view encryption_context) {
+  return errors::SecretNotServedHere{.name = encryption_context, .environment = context_environment(encryption_context)};
 }
 
 // --- keys ---
@@ -184,18 +184,18 @@ Error secret_not_served_error(std::string_view context) {
 Keyring::Key Keyring::Key::from_secret(std::string secret) {
   init_sodium();
   Key key;
-  key.id = hmac_sha256(secret, "config-center key id").substr(0, kKeyIdSize);
-  key.environments_key = hmac_sha256(secret, "config-center environments");
+  key.id = hmac_sha256(secret, "config-center key id").substr(0, kKeyIdBytes);
+  key.all_environments_key = hmac_sha256(secret, "config-center environments");
   key.data_keys.emplace(kVotersOnlyKeyScope, hmac_sha256(secret, "config-center voters"));
   key.secret = std::move(secret);
   return key;
 }
 
-std::string Keyring::Key::data_key(std::string_view context) const {
-  const std::string_view environment = context_environment(context);
+std::string Keyring::Key::data_key(std::string_view encryption_context) const {
+  const std::string_view environment = context_environment(encryption_context);
   if (const auto found = data_keys.find(environment); found != data_keys.end()) return found->second;
-  if (environment == kVotersOnlyKeyScope || environments_key.empty()) return "";
-  return hmac_sha256(environments_key, environment);
+  if (environment == kVotersOnlyKeyScope || all_environments_key.empty()) return "";
+  return hmac_sha256(all_environments_key, environment);
 }
 
 const Keyring::Key* Keyring::find_key(std::string_view id) const {
@@ -203,7 +203,7 @@ const Keyring::Key* Keyring::find_key(std::string_view id) const {
   return found == keys_.end() ? nullptr : &*found;
 }
 
-Keyring Keyring::create() {
+Keyring Keyring::generate() {
   return Keyring().with_new_key();
 }
 
@@ -227,13 +227,13 @@ Keyring Keyring::merged_with(const Keyring& other) const {
 Keyring Keyring::without_old_keys() const {
   Keyring latest = *this;
   latest.keys_ = {keys_.back()};
-  latest.has_retired_keys_ = has_retired_keys_ || size() > 1;
+  latest.has_retired_keys_ = has_retired_keys_ || key_count() > 1;
   return latest;
 }
 
-Keyring Keyring::with_observers(std::vector<ObserverGrant> observers) const {
+Keyring Keyring::with_observer_grants(std::vector<ObserverGrant> grants) const {
   Keyring changed = *this;
-  changed.observers_ = std::move(observers);
+  changed.observer_grants_ = std::move(grants);
   return changed;
 }
 
@@ -253,7 +253,7 @@ std::string Keyring::encode_observer_keys(const ObserverGrant& observer) const {
   const bool serves_all = std::ranges::count(observer.environments, kAllEnvironments) != 0;
   std::vector<std::string> part{has_retired_keys_ ? "retired" : ""};
   for (const Key& key : keys_) {
-    std::vector<std::string> texts{key.id, serves_all ? key.environments_key : ""};
+    std::vector<std::string> texts{key.id, serves_all ? key.all_environments_key : ""};
     for (const std::string& environment : observer.environments) {
       if (context_environment(environment) != kVotersOnlyKeyScope)
         texts.insert(texts.end(), {environment, key.data_key(environment)});
@@ -263,10 +263,10 @@ std::string Keyring::encode_observer_keys(const ObserverGrant& observer) const {
   return encode_list(part);
 }
 
-Keyring Keyring::unwrap_for_observer(std::string_view wrapped, std::string_view encryption_key) {
+Keyring Keyring::unwrap_for_observer(std::string_view wrapped_keyring, std::string_view encryption_key) {
   const BoxKeyPair pair = derive_box_key_pair(encryption_key);
   Keyring result;
-  for (const WrappedEntry& wrap : parse_wrapped_entries(wrapped, kObserverWrap)) {
+  for (const WrappedEntry& wrap : parse_wrapped_entries(wrapped_keyring, kObserverWrap)) {
     if (wrap.public_key != to_hex(pair.public_key)) continue;
     const std::vector<std::string> part = decode_list(box_decrypt(pair, wrap.bytes));
     // Observers with the same encryption key can decrypt each other's parts.
@@ -276,7 +276,7 @@ Keyring Keyring::unwrap_for_observer(std::string_view wrapped, std::string_view 
       if (result.keys_.size() < i) result.keys_.emplace_back();
       Key& key = result.keys_[i - 1];
       key.id = texts[0];
-      if (!texts[1].empty()) key.environments_key = texts[1];
+      if (!texts[1].empty()) key.all_environments_key = texts[1];
       for (std::size_t at = 2; at + 1 < texts.size(); at += 2)
         key.data_keys.emplace(texts[at], texts[at + 1]);
       result.has_retired_keys_ = !part.front().empty();
@@ -295,8 +295,8 @@ std::string Keyring::wrap(std::span<const std::string> encryption_keys) const {
     secrets.push_back(key.secret);
   }
   std::vector<std::string> complete{has_retired_keys_ ? "retired" : "", encode_list(secrets)};
-  for (const ObserverGrant& observer : observers_) {
-    complete.push_back(encode_list({observer.node, observer.public_key, encode_list(observer.environments)}));
+  for (const ObserverGrant& observer : observer_grants_) {
+    complete.push_back(encode_list({observer.node_id, observer.public_key, encode_list(observer.environments)}));
     wraps.push_back(encode_list(
         {std::string(kObserverWrap), observer.public_key, box_encrypt(observer.public_key, encode_observer_keys(observer))}));
   }
@@ -310,8 +310,8 @@ std::string Keyring::wrap(std::span<const std::string> encryption_keys) const {
   return head + encode_list(wraps);
 }
 
-Result<Keyring> Keyring::unwrap(std::string_view wrapped, std::span<const std::string> encryption_keys) {
-  const std::vector<WrappedEntry> wraps = parse_wrapped_entries(wrapped, kCompleteWrap);
+Result<Keyring> Keyring::unwrap(std::string_view wrapped_keyring, std::span<const std::string> encryption_keys) {
+  const std::vector<WrappedEntry> wraps = parse_wrapped_entries(wrapped_keyring, kCompleteWrap);
   if (wraps.empty()) return fail(errors::KeyringDamaged{});
   for (const std::string& encryption_key : encryption_keys) {
     const auto wrap = std::ranges::find(wraps, derive_public_key(encryption_key), &WrappedEntry::public_key);
@@ -329,7 +329,7 @@ Result<Keyring> Keyring::unwrap(std::string_view wrapped, std::span<const std::s
     for (const std::string& encoded : std::span(complete).subspan(2)) {
       const std::vector<std::string> texts = decode_list(encoded);
       if (texts.size() != 3) return fail(errors::KeyringDamaged{});
-      keyring.observers_.push_back({.node = texts[0], .public_key = texts[1], .environments = decode_list(texts[2])});
+      keyring.observer_grants_.push_back({.node_id = texts[0], .public_key = texts[1], .environments = decode_list(texts[2])});
     }
     return keyring;
   }
@@ -338,32 +338,32 @@ Result<Keyring> Keyring::unwrap(std::string_view wrapped, std::span<const std::s
 
 // --- contents and values ---
 
-std::string Keyring::encrypt(std::string_view context, std::string_view content) const {
-  const std::string key = keys_.empty() ? "" : keys_.back().data_key(context);
+std::string Keyring::encrypt(std::string_view encryption_context, std::string_view content) const {
+  const std::string key = keys_.empty() ? "" : keys_.back().data_key(encryption_context);
   if (key.empty()) return std::string(kEncryptedMagic);
-  const std::optional<std::string> reencrypted = reencrypt_values(*this, context_scope(context), content);
+  const std::optional<std::string> reencrypted = reencrypt_values(*this, context_scope(encryption_context), content);
   if (reencrypted) content = *reencrypted;
   const std::string nonce_key = hmac_sha256(key, "config-center nonce");
   const std::string nonce =
-      hmac_sha256(nonce_key, fmt::format("{}:{}{}", context.size(), context, content)).substr(0, kNonceBytes);
+      hmac_sha256(nonce_key, fmt::format("{}:{}{}", encryption_context.size(), encryption_context, content)).substr(0, kNonceBytes);
   std::string plain = encode_length(content.size()) + md5(content) + sha256(content);
   plain += content;
   plain.resize((plain.size() + kPadding - 1) / kPadding * kPadding);
   std::string ciphertext(kEncryptedMagic);
-  ciphertext += keys_.back().id + nonce + aead_encrypt(key, nonce, context, plain);
+  ciphertext += keys_.back().id + nonce + aead_encrypt(key, nonce, encryption_context, plain);
   return ciphertext;
 }
 
-Result<DecryptedContent> Keyring::decrypt(std::string_view context, std::string_view ciphertext) const {
-  if (!has_data_key(context_environment(context))) return fail(secret_not_served_error(context));
-  if (!is_encrypted(ciphertext) || ciphertext.size() < kHeaderBytes) return decryption_error(context, errors::CiphertextDamaged{});
-  const Key* key = find_key(ciphertext.substr(kEncryptedMagic.size(), kKeyIdSize));
-  if (key == nullptr) return decryption_error(context, errors::CiphertextKeyMissing{});
-  const std::string_view nonce = ciphertext.substr(kEncryptedMagic.size() + kKeyIdSize, kNonceBytes);
-  auto plain = aead_decrypt(key->data_key(context), nonce, context, ciphertext.substr(kHeaderBytes));
-  if (!plain || plain->size() < kLengthBytes + kChecksumBytes) return decryption_error(context, errors::CiphertextChanged{});
+Result<DecryptedContent> Keyring::decrypt(std::string_view encryption_context, std::string_view ciphertext) const {
+  if (!has_data_key(context_environment(encryption_context))) return fail(secret_not_served_error(encryption_context));
+  if (!is_encrypted(ciphertext) || ciphertext.size() < kHeaderBytes) return decryption_error(encryption_context, errors::CiphertextDamaged{});
+  const Key* key = find_key(ciphertext.substr(kEncryptedMagic.size(), kKeyIdBytes));
+  if (key == nullptr) return decryption_error(encryption_context, errors::CiphertextKeyMissing{});
+  const std::string_view nonce = ciphertext.substr(kEncryptedMagic.size() + kKeyIdBytes, kNonceBytes);
+  auto plain = aead_decrypt(key->data_key(encryption_context), nonce, encryption_context, ciphertext.substr(kHeaderBytes));
+  if (!plain || plain->size() < kLengthBytes + kChecksumBytes) return decryption_error(encryption_context, errors::CiphertextChanged{});
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
-  if (size > plain->size() - kLengthBytes - kChecksumBytes) return decryption_error(context, errors::CiphertextDamaged{});
+  if (size > plain->size() - kLengthBytes - kChecksumBytes) return decryption_error(encryption_context, errors::CiphertextDamaged{});
   DecryptedContent decrypted{.content = {},
                 .md5 = to_hex(std::string_view(*plain).substr(kLengthBytes, kMd5Bytes)),
                 .sha256 = to_hex(std::string_view(*plain).substr(kLengthBytes + kMd5Bytes, kSha256Bytes))};
@@ -385,11 +385,11 @@ std::string Keyring::encrypt_value(std::string_view scope, std::string_view valu
 }
 
 std::optional<std::string> Keyring::decrypt_value(std::string_view scope, std::string_view ciphertext) const {
-  if (ciphertext.size() < kKeyIdSize + kNonceBytes) return std::nullopt;
-  const Key* key = find_key(ciphertext.substr(0, kKeyIdSize));
+  if (ciphertext.size() < kKeyIdBytes + kNonceBytes) return std::nullopt;
+  const Key* key = find_key(ciphertext.substr(0, kKeyIdBytes));
   if (key == nullptr) return std::nullopt;
-  auto plain = aead_decrypt(key->data_key(scope), ciphertext.substr(kKeyIdSize, kNonceBytes), value_context(scope),
-                       ciphertext.substr(kKeyIdSize + kNonceBytes));
+  auto plain = aead_decrypt(key->data_key(scope), ciphertext.substr(kKeyIdBytes, kNonceBytes), value_context(scope),
+                       ciphertext.substr(kKeyIdBytes + kNonceBytes));
   if (!plain || plain->size() < kLengthBytes) return std::nullopt;
   const std::size_t size = get_little_endian<std::uint32_t>(*plain);
   if (size > plain->size() - kLengthBytes) return std::nullopt;
@@ -406,14 +406,14 @@ std::optional<std::string> Keyring::reencrypt_value(std::string_view scope, std:
 
 Result<std::optional<std::string>> Keyring::reencrypt(const EncryptedItem& item) const {
   if (!is_encrypted(item.bytes)) return reencrypt_values(*this, context_scope(item.encryption_context), item.bytes);
-  const Key* key = find_key(std::string_view(item.bytes).substr(kEncryptedMagic.size(), kKeyIdSize));
+  const Key* key = find_key(std::string_view(item.bytes).substr(kEncryptedMagic.size(), kKeyIdBytes));
   if (key == nullptr || key == &keys_.back()) return std::optional<std::string>();
   TRY(const DecryptedContent decrypted, decrypt(item.encryption_context, item.bytes));
   return std::optional(encrypt(item.encryption_context, decrypted.content));
 }
 
 std::vector<std::string> Keyring::required_key_ids(const EncryptedItem& item) const {
-  if (is_encrypted(item.bytes)) return {item.bytes.substr(kEncryptedMagic.size(), kKeyIdSize)};
+  if (is_encrypted(item.bytes)) return {item.bytes.substr(kEncryptedMagic.size(), kKeyIdBytes)};
   return collect_key_ids(*this, context_scope(item.encryption_context), item.bytes);
 }
 
@@ -427,7 +427,7 @@ Result<DecryptedContent> decrypt_content(const Keyring* keyring, std::string_vie
 ReleasePtr with_content(const Release& release, DecryptedContent decrypted) {
   auto copy = std::make_shared<Release>(release);
   copy->content = std::move(decrypted.content);
-  copy->size = copy->content.size();
+  copy->size_bytes = copy->content.size();
   copy->md5 = std::move(decrypted.md5);
   copy->sha256 = std::move(decrypted.sha256);
   copy->revealed_copy = nullptr;
@@ -488,7 +488,7 @@ Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft) {
   if (!is_encrypted(draft.content)) return draft;
   TRY(DecryptedContent decrypted, decrypt_content(keyring, draft.address, draft.content));
   draft.content = std::move(decrypted.content);
-  draft.size = draft.content.size();
+  draft.size_bytes = draft.content.size();
   draft.md5 = std::move(decrypted.md5);
   return draft;
 }

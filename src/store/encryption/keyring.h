@@ -43,7 +43,7 @@ struct DecryptedContent {
 inline constexpr std::string_view kAllEnvironments = "*";
 
 struct ObserverGrant {
-  std::string node;
+  std::string node_id;
   std::string public_key;                 // derive_public_key() its own encryption key
   std::vector<std::string> environments;  // whose data keys it gets
   bool operator==(const ObserverGrant&) const = default;
@@ -55,21 +55,21 @@ class Keyring {
   // A keyring without keys, which decrypts nothing.
   Keyring() = default;
   // Creates a keyring with one new key.
-  static Keyring create();
+  static Keyring generate();
   static constexpr std::size_t kMaxKeys = 100;
 
   // These return changed copies. requires: has_root_keys()
   Keyring with_new_key() const;                      // it encrypts from then on. requires: size() < kMaxKeys
   Keyring merged_with(const Keyring& other) const;  // the same key encrypts
   Keyring without_old_keys() const;
-  Keyring with_observers(std::vector<ObserverGrant> observers) const;
+  Keyring with_observer_grants(std::vector<ObserverGrant> grants) const;
 
-  std::size_t size() const { return keys_.size(); }
+  std::size_t key_count() const { return keys_.size(); }
   const std::string& key_id(std::size_t index) const { return keys_[index].id; }  // oldest first
   std::string latest_key_id() const { return keys_.empty() ? "" : keys_.back().id; }
   bool has_root_keys() const { return !keys_.empty() && !keys_.front().secret.empty(); }
   bool has_retired_keys() const { return has_retired_keys_; }                      // without_old_keys() has ever removed one
-  const std::vector<ObserverGrant>& observers() const { return observers_; }  // empty unless it is complete
+  const std::vector<ObserverGrant>& observer_grants() const { return observer_grants_; }  // empty unless it is complete
   // Whether it has the data key of this environment.
   bool has_data_key(std::string_view environment) const;
   // Whether it decrypts all that `other` does.
@@ -80,16 +80,16 @@ class Keyring {
   std::string wrap(std::span<const std::string> encryption_keys) const;
   // The complete keyring. invalid_argument, with the names of the settings, if none of the keys fits; corruption if the
   // bytes are damaged.
-  static Result<Keyring> unwrap(std::string_view wrapped, std::span<const std::string> encryption_keys);
+  static Result<Keyring> unwrap(std::string_view wrapped_keyring, std::span<const std::string> encryption_keys);
   // The part for the observer with this encryption key; a keyring without keys if there is none.
-  static Keyring unwrap_for_observer(std::string_view wrapped, std::string_view encryption_key);
+  static Keyring unwrap_for_observer(std::string_view wrapped_keyring, std::string_view encryption_key);
 
-  // `context`: see model/encrypted_content.h. Encrypted values in the content get the newest key, too. Without the data key, the
+  // `encryption_context`: see model/encrypted_content.h. Encrypted values in the content get the newest key, too. Without the data key, the
   // result cannot be decrypted.
-  std::string encrypt(std::string_view context, std::string_view content) const;
+  std::string encrypt(std::string_view encryption_context, std::string_view content) const;
   // corruption if the bytes were changed, or were encrypted for another place or with an unknown key.
   // secret_not_served_error() at an observer that lacks the data key.
-  Result<DecryptedContent> decrypt(std::string_view context, std::string_view ciphertext) const;
+  Result<DecryptedContent> decrypt(std::string_view encryption_context, std::string_view ciphertext) const;
 
   // Encrypts a value for a document (src/store/encryption/inline_values.h). `scope`: "environment/application".
   // The result is different each time.
@@ -108,19 +108,19 @@ class Keyring {
   struct Key {
     std::string id;
     std::string secret;                                         // empty in the keyring of an observer
-    std::string environments_key;                            // empty in that of an observer that serves only some
+    std::string all_environments_key;                            // empty in that of an observer that serves only some
     std::map<std::string, std::string, std::less<>> data_keys;  // the others, by environment or kVotersOnlyKeyScope
     bool operator==(const Key&) const = default;
 
     static Key from_secret(std::string secret);
-    std::string data_key(std::string_view context) const;  // empty if it is missing
+    std::string data_key(std::string_view encryption_context) const;  // empty if it is missing
   };
   const Key* find_key(std::string_view id) const;  // nullptr if it is missing
   std::string encrypt_value(std::string_view scope, std::string_view value, const std::string& nonce) const;
   std::string encode_observer_keys(const ObserverGrant& observer) const;
 
   std::vector<Key> keys_;  // oldest first
-  std::vector<ObserverGrant> observers_;
+  std::vector<ObserverGrant> observer_grants_;
   bool has_retired_keys_ = false;
 };
 using KeyringPtr = std::shared_ptr<const Keyring>;
@@ -128,16 +128,16 @@ using KeyringPtr = std::shared_ptr<const Keyring>;
 // In hex. Nodes tell it to each other: to compare their encryption keys, and to encrypt the part of an observer.
 std::string derive_public_key(std::string_view encryption_key);
 // Whether no other encryption key than this one can unwrap the complete keyring.
-bool is_wrapped_only_by(std::string_view wrapped, std::string_view encryption_key);
+bool is_wrapped_only_by(std::string_view wrapped_keyring, std::string_view encryption_key);
 // Whether this encryption key can unwrap the complete keyring.
-bool can_unwrap(std::string_view wrapped, std::string_view encryption_key);
+bool can_unwrap_keyring(std::string_view wrapped_keyring, std::string_view encryption_key);
 
 // The error for a secret of an environment that this node does not serve.
-Error secret_not_served_error(std::string_view context);
+Error secret_not_served_error(std::string_view encryption_context);
 
-// A release with decrypted content, and Release::with_values. A release that is not sealed is returned unchanged; a
+// A release with decrypted content, and Release::with_column_values. A release that is not sealed is returned unchanged; a
 // sealed one without a keyring is an error. If the keyring does not serve its environment, a secret content stays
-// is_encrypted(), and so is the content of Release::with_values: their readers get secret_not_served_error().
+// is_encrypted(), and so is the content of Release::with_column_values: their readers get secret_not_served_error().
 Result<ReleasePtr> decrypt_release(const Keyring* keyring, ReleasePtr release);
 Result<Draft> decrypt_draft(const Keyring* keyring, Draft draft);
 

@@ -16,7 +16,7 @@ const std::vector<std::string> kOld{"an encryption key that is long enough"}, kN
 constexpr std::string_view kConfig = "dev/shop/default/passwords.properties";
 
 TEST(Keyring, RoundTripsContentWithItsChecksums) {
-  const Keyring keyring = Keyring::create();
+  const Keyring keyring = Keyring::generate();
   for (const std::string& content : {std::string(), std::string("password=x\n"), std::string(100'000, 'x')}) {
     const std::string encrypted = keyring.encrypt(kConfig, content);
     EXPECT_TRUE(is_encrypted(encrypted));
@@ -29,20 +29,20 @@ TEST(Keyring, RoundTripsContentWithItsChecksums) {
 }
 
 TEST(Keyring, HidesContentAndLength) {
-  const Keyring keyring = Keyring::create();
+  const Keyring keyring = Keyring::generate();
   EXPECT_THAT(keyring.encrypt(kConfig, "password=horse"), Not(HasSubstr("horse")));
   EXPECT_EQ(keyring.encrypt(kConfig, "a").size(), keyring.encrypt(kConfig, std::string(150, 'b')).size());
 }
 
 TEST(Keyring, EncryptsEqualContentEquallyWithinOneConfig) {
-  const Keyring keyring = Keyring::create();
+  const Keyring keyring = Keyring::generate();
   EXPECT_EQ(keyring.encrypt(kConfig, "x"), keyring.encrypt(kConfig, "x"));
   EXPECT_NE(keyring.encrypt(kConfig, "x"), keyring.encrypt("dev/shop/default/b", "x"));
-  EXPECT_NE(keyring.encrypt(kConfig, "x"), Keyring::create().encrypt(kConfig, "x"));
+  EXPECT_NE(keyring.encrypt(kConfig, "x"), Keyring::generate().encrypt(kConfig, "x"));
 }
 
 TEST(Keyring, RejectsBytesOfAnotherConfigAndChangedBytes) {
-  const Keyring keyring = Keyring::create();
+  const Keyring keyring = Keyring::generate();
   const std::string encrypted = keyring.encrypt(kConfig, "password=x");
   EXPECT_EQ(keyring.decrypt("dev/shop/default/b", encrypted).error().code, Code::corruption);
   for (const std::size_t at : {std::size_t(5), std::size_t(10), encrypted.size() / 2, encrypted.size() - 1}) {
@@ -55,7 +55,7 @@ TEST(Keyring, RejectsBytesOfAnotherConfigAndChangedBytes) {
 }
 
 TEST(Keyring, CanBeUnwrappedWithEachEncryptionKey) {
-  const Keyring keyring = Keyring::create();
+  const Keyring keyring = Keyring::generate();
   const std::string encrypted = keyring.encrypt(kConfig, "x");
   const std::string wrapped = keyring.wrap(std::vector{kOld.front(), kNew.front()});
   EXPECT_FALSE(is_wrapped_only_by(wrapped, kNew.front()));
@@ -68,9 +68,9 @@ TEST(Keyring, CanBeUnwrappedWithEachEncryptionKey) {
 }
 
 TEST(Keyring, NamesTheSettingOfAWrongEncryptionKey) {
-  const std::string wrapped = Keyring::create().wrap(kOld);
-  EXPECT_TRUE(can_unwrap(wrapped, kOld.front()));
-  EXPECT_FALSE(can_unwrap(wrapped, kNew.front()));
+  const std::string wrapped = Keyring::generate().wrap(kOld);
+  EXPECT_TRUE(can_unwrap_keyring(wrapped, kOld.front()));
+  EXPECT_FALSE(can_unwrap_keyring(wrapped, kNew.front()));
   const auto refused = Keyring::unwrap(wrapped, kNew);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("security.encryption_key"));
@@ -79,19 +79,19 @@ TEST(Keyring, NamesTheSettingOfAWrongEncryptionKey) {
 }
 
 TEST(Keyring, DecryptsOldContentAfterARotation) {
-  const Keyring before = Keyring::create(), after = before.with_new_key();
+  const Keyring before = Keyring::generate(), after = before.with_new_key();
   EXPECT_EQ(after.decrypt(kConfig, before.encrypt(kConfig, "x"))->content, "x");
   EXPECT_FALSE(before.decrypt(kConfig, after.encrypt(kConfig, "x")));
 }
 
 TEST(Keyring, GivesAnObserverOnlyTheDataKeysOfItsEnvironments) {
-  const Keyring voters = Keyring::create().with_observers(
-      {{.node = "some", .public_key = derive_public_key("key of some"), .environments = {"dev", std::string(kVotersOnlyKeyScope)}},
-       {.node = "all", .public_key = derive_public_key("key of all"), .environments = {"*"}},
-       {.node = "hostile", .public_key = std::string(64, '0'), .environments = {"*"}}});
+  const Keyring voters = Keyring::generate().with_observer_grants(
+      {{.node_id = "some", .public_key = derive_public_key("key of some"), .environments = {"dev", std::string(kVotersOnlyKeyScope)}},
+       {.node_id = "all", .public_key = derive_public_key("key of all"), .environments = {"*"}},
+       {.node_id = "hostile", .public_key = std::string(64, '0'), .environments = {"*"}}});
   const std::string wrapped = voters.wrap(kOld);
   EXPECT_FALSE(Keyring::unwrap(wrapped, std::vector<std::string>{"key of all"}));
-  EXPECT_EQ(Keyring::unwrap(wrapped, kOld)->observers(), voters.observers());
+  EXPECT_EQ(Keyring::unwrap(wrapped, kOld)->observer_grants(), voters.observer_grants());
   const auto can_decrypt = [&](std::string_view key, const std::string& context) {
     return Keyring::unwrap_for_observer(wrapped, key).decrypt(context, voters.encrypt(context, "x")).has_value();
   };
@@ -109,7 +109,7 @@ TEST(Keyring, GivesAnObserverOnlyTheDataKeysOfItsEnvironments) {
 }
 
 TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {
-  const Keyring before = Keyring::create(), both = before.with_new_key(), after = both.without_old_keys();
+  const Keyring before = Keyring::generate(), both = before.with_new_key(), after = both.without_old_keys();
   const ConfigAddress address{.environment = "dev", .application = "shop", .cluster = "default", .name = "a"};
   const std::string document = "password=" + encrypt_value(before, address, "horse");
   const auto renewed = [&](const std::string& bytes) {
@@ -126,16 +126,16 @@ TEST(Keyring, RenewsContentsAndTheirValuesSoThatTheOldKeyCanGo) {
 
 // A restore without a comparison has lost a key, and a later rotation has created another one.
 TEST(Keyring, GivesKeysOfSeparateRotationsDifferentIds) {
-  const Keyring backup = Keyring::create(), lost = backup.with_new_key(), later = backup.with_new_key();
+  const Keyring backup = Keyring::generate(), lost = backup.with_new_key(), later = backup.with_new_key();
   EXPECT_THAT(later.decrypt(kConfig, lost.encrypt(kConfig, "x")).error(), HasReason("ciphertext_key_missing"));
   const Keyring both = later.merged_with(lost);
-  EXPECT_EQ(both.size(), 3u);
+  EXPECT_EQ(both.key_count(), 3u);
   EXPECT_EQ(both.decrypt(kConfig, lost.encrypt(kConfig, "x"))->content, "x");
   EXPECT_EQ(both.encrypt(kConfig, "x"), later.encrypt(kConfig, "x"));
 }
 
 TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
-  const Keyring keyring = Keyring::create();
+  const Keyring keyring = Keyring::generate();
   const auto plain = std::make_shared<Release>();
   plain->address_text = kConfig;
   plain->content = "x";
@@ -145,7 +145,7 @@ TEST(Keyring, DecryptsOnlySealedReleasesAndDrafts) {
   EXPECT_EQ(decrypt_release(&keyring, encrypted).value()->content.unchecked_bytes(), "x");
   EXPECT_EQ(decrypt_release(&keyring, encrypted).value()->md5, md5_hex("x"));
   EXPECT_FALSE(decrypt_release(nullptr, encrypted));
-  EXPECT_EQ(decrypt_draft(&keyring, {.address = std::string(kConfig), .content = keyring.encrypt(kConfig, "abc")})->size, 3u);
+  EXPECT_EQ(decrypt_draft(&keyring, {.address = std::string(kConfig), .content = keyring.encrypt(kConfig, "abc")})->size_bytes, 3u);
 }
 
 }  // namespace

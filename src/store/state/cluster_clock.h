@@ -24,7 +24,7 @@ class Database;
 struct ClockSample {
   std::chrono::milliseconds elapsed{0};
   Revision revision = 0;    // the newest at that time
-  std::uint64_t audit_id = 0;  // the newest id of an audit record at that time
+  std::uint64_t last_audit_id = 0;  // the newest id of an audit record at that time
 };
 
 class ClusterClock {
@@ -32,11 +32,11 @@ class ClusterClock {
   ClusterClock() = default;
   explicit ClusterClock(std::vector<ClockSample> samples) : samples_(std::move(samples)) {}  // oldest first
 
-  std::chrono::milliseconds now() const;
+  std::chrono::milliseconds elapsed() const;
   // The minimum time since a newer revision exists.
   std::chrono::milliseconds revision_age(Revision revision) const;
   // Audit records up to this id are older than `age`; 0: none.
-  std::uint64_t last_audit_id_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).audit_id; }
+  std::uint64_t last_audit_id_older_than(std::chrono::milliseconds age) const { return sample_older_than(age).last_audit_id; }
   Revision last_revision_older_than(std::chrono::milliseconds age) const {
     return sample_older_than(age).revision;
   }  // likewise
@@ -49,7 +49,7 @@ class ClusterClock {
 
 ClusterClock read_cluster_clock(Database& database);
 // Reads the clock from a state file. Its node may be running.
-Result<ClusterClock> read_cluster_clock(const Path& file);
+Result<ClusterClock> read_cluster_clock(const Path& state_file);
 
 // Sets the clock to `sample.elapsed`, unless it shows more already.
 void advance_cluster_clock(Database& database, const ClockSample& sample);

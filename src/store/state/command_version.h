@@ -30,6 +30,6 @@ inline constexpr std::string_view kTestVersionEnvironment = "next-release";
 
 // Returns the newest version that this process can apply: kLatestCommandVersion, or kTestCommandVersion if the environment variable
 // CC_TEST_NEXT_RELEASE is set.
-std::uint32_t max_supported_version();
+std::uint32_t max_supported_command_version();
 
 }  // namespace cc::state

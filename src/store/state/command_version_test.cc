@@ -11,14 +11,14 @@ namespace {
 // `state` belongs to a node of the next release, in a cluster that this release has created.
 class RollingUpgrade : public StateTest {
  protected:
-  RollingUpgrade() : StateTest({.supported_version = kTestCommandVersion}) {}
+  RollingUpgrade() : StateTest({.supported_command_version = kTestCommandVersion}) {}
 
   std::unique_ptr<State> empty_state(std::uint32_t known_version) {
-    return State::open(directory.path() / "other.db", {.supported_version = known_version}).value();
+    return State::open(directory.path() / "other.db", {.supported_command_version = known_version}).value();
   }
   Path snapshot() {
     Path copy = directory.path() / "snapshot.db";
-    EXPECT_TRUE(state->begin_snapshot().value()->write(copy));
+    EXPECT_TRUE(state->begin_snapshot().value()->write_to(copy));
     return copy;
   }
 };
@@ -36,7 +36,7 @@ TEST_F(RollingUpgrade, RaisesTheVersionButNeverLowersIt) {
 TEST_F(RollingUpgrade, OpensGatesByTheVersionOfTheGroupNotOfTheNode) {
   const auto has_version = [&](std::uint32_t version) {
     Database database(file, Database::OpenMode::read);
-    ApplyCursor cursor = read_dry_run_cursor(database);
+    ApplyState cursor = read_dry_run_apply_state(database);
     const log::Command command;
     return ApplyContext(database, cursor, options_, command).supports_command_version(version);
   };
@@ -61,7 +61,7 @@ TEST_F(RollingUpgrade, CanBeUndoneOnlyUntilTheVersionIsRaised) {
 TEST_F(RollingUpgrade, SendsSnapshotsToOldNodesUntilTheVersionIsRaised) {
   const auto old = empty_state(kLatestCommandVersion);
   ASSERT_TRUE(old->restore(snapshot()));
-  EXPECT_EQ(old->checksum().value(), checksum());
+  EXPECT_EQ(old->compute_checksum().value(), checksum());
 }
 
 TEST_F(RollingUpgrade, SendsSnapshotsOnlyToNewNodesAfterwards) {
@@ -77,7 +77,7 @@ TEST_F(RollingUpgrade, SendsSnapshotsOnlyToNewNodesAfterwards) {
 
 // The old release can find such a command in its own log, if the next one had stored it but not yet applied it.
 TEST_F(RollingUpgrade, StopsAnOldNodeAtTheCommandThatSetsTheVersion) {
-  log::Command first = commands.initialize();
+  log::Command first = commands.initialize_cluster();
   first.mutable_initialize_cluster()->set_version(kTestCommandVersion);
   for (const log::Command& command : {first, commands.raise_version(kTestCommandVersion)}) {
     const auto applied = empty_state(kLatestCommandVersion)->apply(1, command.SerializeAsString());

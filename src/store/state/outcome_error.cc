@@ -12,15 +12,15 @@ log::Outcome error_to_outcome(const Error& error) {
   const Error named = error.reason.empty() ? errors::Other{.text = error.message} : error;
   log::Outcome outcome;
   outcome.set_code(1 + static_cast<int>(error.code));
-  outcome.set_details(error.details);
+  outcome.set_details(error.details_json);
   outcome.set_reason(std::string(named.reason));
   outcome.set_values(boost::json::serialize(named.values));
   return outcome;
 }
 
 Error outcome_to_error(const log::Outcome& outcome) {
-  Error error = restore_error(static_cast<Code>(outcome.code() - 1), outcome.reason(), parse_object_or_empty(outcome.values()));
-  error.details = outcome.details();
+  Error error = restore_error(static_cast<Code>(outcome.code() - 1), outcome.reason(), parse_json_object_or_empty(outcome.values()));
+  error.details_json = outcome.details();
   error.replayed = outcome.is_duplicate();
   return error;
 }
@@ -31,7 +31,7 @@ void strip_unreplicated_fields(log::Outcome& outcome) {
 }
 
 bool is_missing_approvals_error(const Error& error) {
-  return error_details(error)["rule"] == "approvals";
+  return parse_error_details(error)["rule"] == "approvals";
 }
 
 }  // namespace cc::state

@@ -16,10 +16,10 @@ class Database;
 struct PurgeWatermark {
   std::uint64_t release_id = 0;  // id of its tombstone
   Revision revision = 0;
-  Timestamp time{};
+  Timestamp deleted_at{};
 };
 PurgeWatermark read_purge_watermark(Database& database);
-void advance_purge_watermark(Database& database, const PurgeWatermark& deletion);
+void advance_purge_watermark(Database& database, const PurgeWatermark& watermark);
 
 // A condition for the row `c` of config, and its latest release `r`. That a config was secret also hides its draft, and
 // its contents in change requests.

@@ -12,7 +12,7 @@
 #include "base/crypto/crypto.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/tables/mapping_rows.h"
 #include "store/state/hash_mix.h"
 #include "store/state/outcome_error.h"
@@ -32,19 +32,19 @@ namespace cc::state {
 
 struct State::Impl {
   Path file;
-  Options options;
+  StateOptions options;
   std::stop_token stop;  // for restore()
   // The writing connection. Null after an unrecoverable error; the next transaction opens it again.
   std::unique_ptr<Database> database;
   std::unique_ptr<Checkpointer> checkpointer;  // of `database`
-  std::optional<ApplyCursor> cursor;         // absent after a rollback
+  std::optional<ApplyState> apply_state;         // absent after a rollback
   std::string last_command;                  // of the open transaction; only its checksum is stored
   bool opened_before = false;        // from then on, closing another descriptor of the files would release their locks
   bool failed = false;               // only roll_back() is allowed
   std::atomic<bool> in_use = false;  // see ExclusiveUseGuard
 
   mutable std::mutex mutex;
-  Position committed;  // guarded by mutex
+  AppliedPosition committed;  // guarded by mutex
 
   Result<> open();
   void close() {
@@ -52,7 +52,7 @@ struct State::Impl {
     database.reset();
   }
   Result<> begin();
-  void set_committed(Position position) {
+  void set_committed(AppliedPosition position) {
     const std::lock_guard lock(mutex);
     committed = std::move(position);
   }
@@ -81,8 +81,8 @@ constexpr std::uint64_t kMaxQuickCheckBytes = 256u << 20;
 void check_structure(Database& database, const Path& file) {
   std::error_code error;
   if (std::filesystem::file_size(file, error) > kMaxQuickCheckBytes || error) return;
-  Rows rows = database.query("PRAGMA quick_check(1)");
-  if (!rows.next() || rows.get_view(0) != "ok")
+  RowCursor rows = database.query("PRAGMA quick_check(1)");
+  if (!rows.next() || rows.get_string_view(0) != "ok")
     throw SQLite::Exception(fmt::format("database disk image is malformed ({})", rows.get_string(0)), SQLITE_CORRUPT);
 }
 
@@ -98,10 +98,10 @@ std::uint32_t compute_replicated_crc(const std::string& encoded) {
 }
 
 // The outcome has the revision, and the versions and hashes of published contents.
-void extend_running_hash(ApplyCursor& cursor, const std::string& outcome) {
+void extend_running_hash(ApplyState& apply_state, const std::string& outcome) {
   for (const std::uint64_t word :
-       {cursor.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)}, cursor.last_release_id, cursor.last_audit_id})
-    cursor.position.running_hash = hash_mix(cursor.position.running_hash, word);
+       {apply_state.position.applied_index, std::uint64_t{compute_replicated_crc(outcome)}, apply_state.last_release_id, apply_state.last_audit_id})
+    apply_state.position.running_hash = hash_mix(apply_state.position.running_hash, word);
 }
 
 std::unexpected<Error> rollback_required_error() {
@@ -112,23 +112,23 @@ std::unexpected<Error> rollback_required_error() {
 
 Result<> State::Impl::open() {
   // Also after a failed restore: the old file must not be opened without its -wal.
-  TRYV(recover_replacement(file));
+  TRYV(recover_file_replacement(file));
   return catch_sqlite_errors(file, [&]() -> Result<> {
     std::unique_ptr<Database> opened;
     try {
       if (!std::exchange(opened_before, true) && has_corrupt_checkpointed_frames(file))
         throw SQLite::Exception("the write-ahead log has a wrong checksum", SQLITE_CORRUPT);
       opened = std::make_unique<Database>(file, Database::OpenMode::write);
-      TRYV(migrate(*opened, file, options.supported_version));
+      TRYV(migrate_schema(*opened, file, options.supported_command_version));
       check_structure(*opened, file);
       track_identity_changes(*opened);
     } catch (const SQLite::Exception& failure) {
-      if (sqlite_to_error(failure, file).code == Code::corruption)
+      if (sqlite_exception_to_error(failure, file).code == Code::corruption)
         CorruptionListener::report(file, fmt::format("{}: {}", file.string(), failure.what()));
       throw;
     }
-    cursor = read_cursor(*opened);
-    set_committed(cursor->position);
+    apply_state = read_apply_state(*opened);
+    set_committed(apply_state->position);
     database = std::move(opened);
     checkpointer = std::make_unique<Checkpointer>(file, *database);
     return {};
@@ -138,18 +138,18 @@ Result<> State::Impl::open() {
 Result<> State::Impl::begin() {
   if (!database) TRYV(open());
   if (database->in_transaction()) {
-    CHECK(cursor.has_value());
+    CHECK(apply_state.has_value());
     return {};
   }
   database->execute_script("BEGIN IMMEDIATE");
-  if (!cursor) cursor = read_cursor(*database);
+  if (!apply_state) apply_state = read_apply_state(*database);
   return {};
 }
 
 State::State(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 State::~State() = default;
 
-Result<std::unique_ptr<State>> State::open(const Path& file, Options options, const std::stop_token& stop) {
+Result<std::unique_ptr<State>> State::open(const Path& file, StateOptions options, const std::stop_token& stop) {
   auto impl = std::make_unique<Impl>();
   impl->file = file;
   impl->options = options;
@@ -158,30 +158,30 @@ Result<std::unique_ptr<State>> State::open(const Path& file, Options options, co
   return std::unique_ptr<State>(new State(std::move(impl)));
 }
 
-Position State::position() const {
+AppliedPosition State::position() const {
   const std::lock_guard lock(impl_->mutex);
   return impl_->committed;
 }
 
-std::uint32_t State::supported_version() const {
-  return impl_->options.supported_version;
+std::uint32_t State::supported_command_version() const {
+  return impl_->options.supported_command_version;
 }
 
-Result<std::string> State::apply(Index index, std::string_view command) {
+Result<std::string> State::apply(LogIndex index, std::string_view encoded_command) {
   const ExclusiveUseGuard guard(impl_->in_use);
   auto outcome = catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     if (impl_->failed) return rollback_required_error();
     TRYV(impl_->begin());
-    ApplyCursor& cursor = *impl_->cursor;
+    ApplyState& apply_state = *impl_->apply_state;
     // An error, because the disk can cause it: a commit that has failed may be in the file.
-    if (index <= cursor.position.applied_index) {
+    if (index <= apply_state.position.applied_index) {
       return fail(Code::internal, fmt::format("entry {} of the log was to be applied again; the state is at {}", index,
-                                              cursor.position.applied_index));
+                                              apply_state.position.applied_index));
     }
-    TRY(std::string encoded, apply_command(*impl_->database, cursor, impl_->options, command));
-    cursor.position.applied_index = index;
-    extend_running_hash(cursor, encoded);
-    impl_->last_command = command;
+    TRY(std::string encoded, apply_command(*impl_->database, apply_state, impl_->options, encoded_command));
+    apply_state.position.applied_index = index;
+    extend_running_hash(apply_state, encoded);
+    impl_->last_command = encoded_command;
     return encoded;
   });
   if (!outcome) impl_->failed = true;
@@ -189,23 +189,23 @@ Result<std::string> State::apply(Index index, std::string_view command) {
 }
 
 std::uint64_t State::running_hash() const {
-  return impl_->cursor ? impl_->cursor->position.running_hash : position().running_hash;
+  return impl_->apply_state ? impl_->apply_state->position.running_hash : position().running_hash;
 }
 
-std::optional<std::string> State::timeline() const {
-  if (!impl_->cursor) return std::nullopt;
-  return impl_->cursor->timeline;
+std::optional<std::string> State::timeline_id() const {
+  if (!impl_->apply_state) return std::nullopt;
+  return impl_->apply_state->timeline_id;
 }
 
 ChangeSet State::take_changes() {
   const ExclusiveUseGuard guard(impl_->in_use);
-  if (!impl_->cursor) {
-    const Position current = position();
+  if (!impl_->apply_state) {
+    const AppliedPosition current = position();
     return {.revision = current.revision, .command_version = current.command_version};
   }
-  ChangeSet changes = std::exchange(impl_->cursor->changes, {});
-  changes.revision = impl_->cursor->position.revision;
-  changes.command_version = impl_->cursor->position.command_version;
+  ChangeSet changes = std::exchange(impl_->apply_state->pending_changes, {});
+  changes.revision = impl_->apply_state->position.revision;
+  changes.command_version = impl_->apply_state->position.command_version;
   return changes;
 }
 
@@ -215,15 +215,15 @@ Result<> State::commit() {
     if (impl_->failed) return rollback_required_error();
     if (!impl_->database || !impl_->database->in_transaction()) return {};
     // Only a restore goes back. Clients and projections continue from these numbers.
-    const Position before = position();
-    const Position& after = impl_->cursor->position;
+    const AppliedPosition before = position();
+    const AppliedPosition& after = impl_->apply_state->position;
     CHECK(after.applied_index > before.applied_index, after.applied_index, before.applied_index);
     CHECK(after.revision >= before.revision, after.revision, before.revision);
-    impl_->cursor->position.applied_crc = crc32(std::exchange(impl_->last_command, {}));
-    write_position(*impl_->database, impl_->cursor->position);
+    impl_->apply_state->position.last_command_crc = crc32(std::exchange(impl_->last_command, {}));
+    write_position(*impl_->database, impl_->apply_state->position);
     impl_->database->execute_script("COMMIT");
     impl_->checkpointer->on_commit();
-    impl_->set_committed(impl_->cursor->position);
+    impl_->set_committed(impl_->apply_state->position);
     return {};
   });
   if (!committed) impl_->failed = true;
@@ -232,7 +232,7 @@ Result<> State::commit() {
 
 void State::roll_back() {
   const ExclusiveUseGuard guard(impl_->in_use);
-  impl_->cursor.reset();
+  impl_->apply_state.reset();
   impl_->failed = false;
   if (!impl_->database) return;
   try {
@@ -247,17 +247,17 @@ Result<std::unique_ptr<State::Snapshot>> State::begin_snapshot() {
   return open_snapshot(impl_->file);
 }
 
-Result<> State::restore(const Path& snapshot) {
+Result<> State::restore(const Path& snapshot_file) {
   const ExclusiveUseGuard guard(impl_->in_use);
   CHECK(!impl_->database || !impl_->database->in_transaction() || impl_->failed);  // its changes would be lost
-  TRYV(prepare_replacement(impl_->file, snapshot, impl_->options.supported_version, impl_->stop));
+  TRYV(prepare_file_replacement(impl_->file, snapshot_file, impl_->options.supported_command_version, impl_->stop));
   impl_->close();
-  TRYV(commit_replacement(impl_->file));
+  TRYV(commit_file_replacement(impl_->file));
   return impl_->open();
 }
 
-Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t connections) const {
-  return ReleaseReader::open(impl_->file, connections);
+Result<std::unique_ptr<ReleaseReader>> State::open_release_reader(std::size_t connection_count) const {
+  return ReleaseReader::open(impl_->file, connection_count);
 }
 
 Result<IdentityData> State::read_identity() {
@@ -267,17 +267,17 @@ Result<IdentityData> State::read_identity() {
   });
 }
 
-Result<IdentityUpdate> State::take_identity_update(bool full) {
+Result<IdentityUpdate> State::take_identity_update(bool force_full) {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<IdentityUpdate> {
     if (!impl_->database) TRYV(impl_->open());
-    return take_identity_changes(*impl_->database, full);
+    return take_identity_changes(*impl_->database, force_full);
   });
 }
 
-Result<std::string> State::read_keyring() {
+Result<std::string> State::read_wrapped_keyring() {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
     if (!impl_->database) TRYV(impl_->open());
-    Rows rows = impl_->database->query("SELECT wrapped FROM keyring");
+    RowCursor rows = impl_->database->query("SELECT wrapped FROM keyring");
     return rows.next() ? rows.get_string(0) : std::string();
   });
 }
@@ -303,9 +303,9 @@ Result<PurgeWatermark> State::purge_watermark() {
   });
 }
 
-Result<std::string> State::checksum() const {
+Result<std::string> State::compute_checksum() const {
   return catch_sqlite_errors(impl_->file, [&]() -> Result<std::string> {
-    const auto database = open_reader(impl_->file);
+    const auto database = open_read_connection(impl_->file);
     database->execute_script("BEGIN");  // ended by closing the connection
     return compute_state_checksum(*database);
   });

@@ -2,7 +2,7 @@
 //
 // One thread, the log thread, applies commands, and only it may call the members under "apply". Any thread may run the
 // queries of queries.h, on separate connections. Applying is deterministic: two nodes that have applied the same log
-// have the same checksum().
+// have the same compute_checksum().
 //
 // Commands are applied inside one open transaction until commit(). The applied index is stored in the same transaction,
 // so the file always has the correct position. The log makes commands durable, so a transaction may span many batches,
@@ -41,7 +41,7 @@ class Outcome;
 
 namespace cc::state {
 
-using Index = std::uint64_t;
+using LogIndex = std::uint64_t;
 
 struct RevokedToken {
   std::string id;
@@ -52,7 +52,7 @@ struct RevokedToken {
 struct ChangeSet {
   std::vector<ConfigEvent> events;  // in order of revision
   std::vector<PurgedConfig> purged_configs;
-  ChangedResourceSet touched;
+  ChangedResourceSet changed_resources;
   bool keyring_changed = false;                      // the keyring has changed: State::keyring()
   bool schemas_changed = false;                      // schemas have changed: State::schemas()
   bool mappings_changed = false;                     // mappings of names have changed: State::mappings()
@@ -62,14 +62,14 @@ struct ChangeSet {
   // Users with a new password, and users who were enabled or unlocked: their earlier failed logins no longer count.
   std::vector<std::string> unlocked_users;
   std::vector<std::string> deleted_environments;
-  std::vector<std::string> probe_ids;  // ids of log::WriteProbe
+  std::vector<std::string> write_probe_ids;  // ids of log::WriteProbe
   Revision revision = 0;            // newest revision after the batch
   std::uint32_t command_version = 0;        // command version that the group may use from now on
 };
 
-struct Position {
-  Index applied_index = 0;              // Raft index of the newest command in the file
-  std::uint32_t applied_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
+struct AppliedPosition {
+  LogIndex applied_index = 0;              // Raft index of the newest command in the file
+  std::uint32_t last_command_crc = 0;  // CRC-32 of that command's bytes: detects a state of another log
   Revision revision = 0;
   std::string cluster_id;          // empty before InitializeCluster
   std::uint32_t command_version = 0;       // command version that the group may use
@@ -89,17 +89,17 @@ struct IdentityData {
 
 // The difference between two Identities.
 struct IdentityUpdate {
-  bool is_full = false;  // `rows` has everything; the other members do not count
+  bool is_full = false;  // `data` has everything; the other members do not count
   // The users and keys with these names and ids, unless they were deleted; all revoked tokens, or none.
-  IdentityData rows{};
-  std::vector<std::string> user_names{}, key_ids{};
+  IdentityData data{};
+  std::vector<std::string> changed_user_names{}, changed_access_key_ids{};
   bool has_revoked_tokens = false;
   std::vector<std::string> new_applications{};  // without a team or any other property that permissions depend on
 };
 
-struct Options {
+struct StateOptions {
   // The newest version of the commands that this node knows. States, snapshots and commands of a newer one are refused.
-  std::uint32_t supported_version = max_supported_version();
+  std::uint32_t supported_command_version = max_supported_command_version();
 
   // The limits below affect the state, so they must be equal on all nodes.
 
@@ -110,8 +110,8 @@ struct Options {
   std::chrono::milliseconds min_idempotency_ttl{60'000};
   std::uint64_t max_releases_per_config = 100'000;  // for each config; older releases are deleted
   // Audit records of ordinary changes, and of requests that changed nothing: apply/audit_quotas.h.
-  std::uint64_t max_audit_changes = 1'000'000;
-  std::uint64_t max_audit_attempts = 100'000;
+  std::uint64_t max_change_audit_records = 1'000'000;
+  std::uint64_t max_attempt_audit_records = 100'000;
   std::uint64_t max_revoked_tokens_per_user = 1000;  // not expired; above this, all tokens of the user are revoked
 };
 
@@ -120,34 +120,34 @@ class State {
   // Opens or creates `file` (SQLite, WAL), and migrates its schema. corruption when it is damaged or of a newer product
   // version; the message says what to do. Damage is also reported to CorruptionListener, now and later. Once `stop` is
   // requested, restore() ends early, with `unavailable`.
-  static Result<std::unique_ptr<State>> open(const Path& file, Options options = {}, const std::stop_token& stop = {});
+  static Result<std::unique_ptr<State>> open(const Path& file, StateOptions options = {}, const std::stop_token& stop = {});
   ~State();
 
-  Position position() const;
-  std::uint32_t supported_version() const;  // Options::supported_version
+  AppliedPosition position() const;
+  std::uint32_t supported_command_version() const;  // StateOptions::supported_command_version
 
   // --- apply: log thread only ---
 
   // Applies one command in the open transaction, and returns the encoded log::Outcome. A refusal (conflict, not_found,
   // …) is an outcome, not an error, and is committed, too. After an error (disk full, I/O) the open transaction is
   // invalid: call roll_back().
-  Result<std::string> apply(Index index, std::string_view command);
+  Result<std::string> apply(LogIndex index, std::string_view encoded_command);
 
   // A hash of the results of all commands, including those of the open transaction. It is equal on all nodes at the
   // same applied index. After one different result, it stays different.
   std::uint64_t running_hash() const;
   // The id of the timeline (restore/timeline.h); nothing between roll_back() and the next apply().
-  std::optional<std::string> timeline() const;
+  std::optional<std::string> timeline_id() const;
 
   // The changes since the last call. After a crash the log is applied again, with the same changes.
   ChangeSet take_changes();
 
   // The current data, including uncommitted changes.
   Result<IdentityData> read_identity();
-  // What has changed in identity() since the last call. Complete if `full` is set, and after the file was opened.
-  Result<IdentityUpdate> take_identity_update(bool full);
+  // What has changed in identity() since the last call. Complete if `force_full` is set, and after the file was opened.
+  Result<IdentityUpdate> take_identity_update(bool force_full);
   // See PutKeyring; empty if there is none.
-  Result<std::string> read_keyring();
+  Result<std::string> read_wrapped_keyring();
   Result<SchemaSet> read_schemas(const SchemaSet& previous = {});  // shares the unchanged ones with `previous`, of the same history
   Result<NameMappings> read_mappings();
   Result<PurgeWatermark> purge_watermark();
@@ -161,25 +161,25 @@ class State {
   class Snapshot {
    public:
     virtual ~Snapshot() = default;
-    virtual const Position& position() const = 0;
+    virtual const AppliedPosition& position() const = 0;
     virtual std::uint64_t size_bytes() const = 0;       // of the file
-    virtual Result<> write(const Path& file) = 0;  // may be called once; creates a SQLite database
-    // Alternative to write(): ensures that after a power failure the state's own file has this position or a later one.
+    virtual Result<> write_to(const Path& file) = 0;  // may be called once; creates a SQLite database
+    // Alternative to write_to(): ensures that after a power failure the state's own file has this position or a later one.
     virtual Result<> make_durable() = 0;
   };
   Result<std::unique_ptr<Snapshot>> begin_snapshot();
 
-  // Replaces the state by a copy of `snapshot`, atomically: a crash leaves the old state or the new one. corruption
+  // Replaces the state by a copy of `snapshot_file`, atomically: a crash leaves the old state or the new one. corruption
   // when it is not a valid state. requires: no open transaction. Query connections notice this and reopen the file.
-  Result<> restore(const Path& snapshot);
+  Result<> restore(const Path& snapshot_file);
 
   // --- reading committed data; any thread ---
 
   // See ReleaseReader::open().
-  Result<std::unique_ptr<ReleaseReader>> open_release_reader(std::size_t connections = 1) const;
+  Result<std::unique_ptr<ReleaseReader>> open_release_reader(std::size_t connection_count = 1) const;
 
   // SHA-256 over the replicated content of all tables (README.md): equal on all nodes at the same applied index.
-  Result<std::string> checksum() const;
+  Result<std::string> compute_checksum() const;
 
  private:
   struct Impl;

@@ -37,7 +37,7 @@ inline void set_address(log::ConfigAddress& out, const std::string& text) {
 // Creates commands, each a second after the previous one, with a new request id.
 class CommandFactory {
  public:
-  log::Command make() {
+  log::Command make_command() {
     log::Command command;
     command.set_request_id("request-" + std::to_string(++count_));
     command.set_time_ms(kStartTimeMs + 1000 * count_);
@@ -45,8 +45,8 @@ class CommandFactory {
     command.set_client_ip("10.0.0.7");
     return command;
   }
-  log::Command initialize() {
-    log::Command command = make();
+  log::Command initialize_cluster() {
+    log::Command command = make_command();
     auto& op = *command.mutable_initialize_cluster();
     op.set_cluster_id("01J0000000000000000000CLUS");
     op.set_version(kLatestCommandVersion);
@@ -57,13 +57,13 @@ class CommandFactory {
     return command;
   }
   log::Command raise_version(std::uint32_t version) {
-    log::Command command = make();
+    log::Command command = make_command();
     command.mutable_raise_version()->set_version(version);
     return command;
   }
   log::Command publish(const std::string& address, const std::string& content, const std::string& format = "yaml") {
-    log::Command command = make();
-    add(*command.mutable_publish_configs(), address, content, format);
+    log::Command command = make_command();
+    add_config(*command.mutable_publish_configs(), address, content, format);
     return command;
   }
   // Takes as much space in the file as it has bytes: a secret is never compressed.
@@ -74,7 +74,7 @@ class CommandFactory {
   }
   // `content` and `format` are the checked ones.
   log::Command publish_draft(const std::string& address, const std::string& content, const std::string& format = "yaml") {
-    log::Command command = make();
+    log::Command command = make_command();
     auto& item = *command.mutable_publish_configs()->add_configs();
     set_address(*item.mutable_address(), address);
     item.set_from_draft(true);
@@ -82,7 +82,7 @@ class CommandFactory {
     item.set_format(format);
     return command;
   }
-  static log::PublishConfigs::Item& add(log::PublishConfigs& out, const std::string& address, const std::string& content,
+  static log::PublishConfigs::Item& add_config(log::PublishConfigs& out, const std::string& address, const std::string& content,
                                        const std::string& format = "yaml") {
     auto& item = *out.add_configs();
     set_address(*item.mutable_address(), address);
@@ -93,7 +93,7 @@ class CommandFactory {
     return item;
   }
   log::Command save_draft(const std::string& address, const std::string& content, const std::string& format = "yaml") {
-    log::Command command = make();
+    log::Command command = make_command();
     auto& op = *command.mutable_save_draft();
     set_address(*op.mutable_address(), address);
     op.set_format(format);
@@ -101,42 +101,42 @@ class CommandFactory {
     op.set_md5(md5_hex(content));
     return command;
   }
-  // `base`: the version of the release on which the content is based.
-  log::Command save_draft(const std::string& address, const std::string& content, ReleaseNumber base) {
+  // `base_release`: the version of the release on which the content is based.
+  log::Command save_draft(const std::string& address, const std::string& content, ReleaseNumber base_release) {
     log::Command command = save_draft(address, content);
-    command.mutable_save_draft()->set_base_release(base);
+    command.mutable_save_draft()->set_base_release(base_release);
     return command;
   }
   log::Command discard_draft(const std::string& address) {
-    log::Command command = make();
+    log::Command command = make_command();
     set_address(*command.mutable_discard_draft()->mutable_address(), address);
     return command;
   }
-  log::Command remove(const std::string& address) {
-    log::Command command = make();
+  log::Command delete_config(const std::string& address) {
+    log::Command command = make_command();
     set_address(*command.mutable_delete_config()->mutable_address(), address);
     return command;
   }
   log::Command roll_back(const std::string& address, ReleaseNumber target_release) {
-    log::Command command = make();
+    log::Command command = make_command();
     set_address(*command.mutable_roll_back_config()->mutable_address(), address);
     command.mutable_roll_back_config()->set_target_release(target_release);
     return command;
   }
-  log::Command put_user(const std::string& name, const std::string& hash = "$argon2id$x") {
-    log::Command command = make();
+  log::Command put_user(const std::string& name, const std::string& password_hash = "$argon2id$x") {
+    log::Command command = make_command();
     command.mutable_put_user()->set_name(name);
-    command.mutable_put_user()->set_password_hash(hash);
+    command.mutable_put_user()->set_password_hash(password_hash);
     return command;
   }
   log::Command put_team(const std::string& name) {
-    log::Command command = make();
+    log::Command command = make_command();
     command.mutable_put_team()->set_name(name);
     return command;
   }
   log::Command grant(const std::string& user, const std::string& role, const std::string& environment = "",
                      bool revoke = false) {
-    log::Command command = make();
+    log::Command command = make_command();
     auto& op = *command.mutable_change_grant();
     op.set_user(user);
     op.set_role(role);
@@ -152,9 +152,9 @@ class CommandFactory {
 // A state after the first command.
 class StateTest : public testing::Test {
  protected:
-  explicit StateTest(Options options = {}) : options_(options) {
+  explicit StateTest(StateOptions options = {}) : options_(options) {
     reopen();
-    run(commands.initialize());
+    run(commands.initialize_cluster());
   }
 
   void reopen() {
@@ -198,18 +198,18 @@ class StateTest : public testing::Test {
     EXPECT_TRUE(loaded) << loaded.error().message;
     return all;
   }
-  ReleasePtr release(const std::string& address) const {
+  ReleasePtr find_release(const std::string& address) const {
     for (const ReleasePtr& entry : releases()) {
       if (entry->address_text == address) return entry;
     }
     return nullptr;
   }
   // Newest first.
-  std::vector<AuditRecord> audit(const AuditFilter& filter = {}) const {
+  std::vector<AuditRecord> audit_records(const AuditFilter& filter = {}) const {
     return queries.list_audit_records(filter, {.limit = 1000}).value().items;
   }
   Revision revision() const { return state->position().revision; }
-  std::string checksum() const { return state->checksum().value(); }
+  std::string checksum() const { return state->compute_checksum().value(); }
 
   TempDirectory directory;
   Path file = directory.path() / "state.db";
@@ -217,8 +217,8 @@ class StateTest : public testing::Test {
   Queries queries{file};
   CommandFactory commands;
 
-  Options options_;
-  Index index_ = 0;
+  StateOptions options_;
+  LogIndex index_ = 0;
 };
 
 MATCHER_P(IsRejected, code, "is refused with " + std::string(to_string(code))) {

@@ -14,7 +14,7 @@ class StateApplyTest : public StateTest {};
 TEST_F(StateApplyTest, StartsAtTheBeginning) {
   const TempDirectory other;
   const auto fresh = State::open(other.path() / "state.db").value();
-  const Position position = fresh->position();
+  const AppliedPosition position = fresh->position();
   EXPECT_EQ(position.applied_index, 0);
   EXPECT_EQ(position.revision, 0);
   EXPECT_EQ(position.cluster_id, "");
@@ -25,20 +25,20 @@ TEST_F(StateApplyTest, HasThePositionOfTheLastCommit) {
   apply(command);
   EXPECT_EQ(state->position().applied_index, 1);
   commit();
-  const Position position = state->position();
+  const AppliedPosition position = state->position();
   EXPECT_EQ(position.applied_index, 2);
-  EXPECT_EQ(position.applied_crc, crc32(command.SerializeAsString()));
+  EXPECT_EQ(position.last_command_crc, crc32(command.SerializeAsString()));
   EXPECT_EQ(position.revision, 2);
   EXPECT_EQ(position.cluster_id, "01J0000000000000000000CLUS");
 }
 
 TEST_F(StateApplyTest, KeepsCommittedChangesAfterReopening) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
-  const Position was = state->position();
+  const AppliedPosition was = state->position();
   const std::string sum = checksum();
   reopen();
   EXPECT_EQ(state->position().applied_index, was.applied_index);
-  EXPECT_EQ(state->position().applied_crc, was.applied_crc);
+  EXPECT_EQ(state->position().last_command_crc, was.last_command_crc);
   EXPECT_EQ(state->position().revision, was.revision);
   EXPECT_EQ(checksum(), sum);
 }
@@ -92,7 +92,7 @@ TEST_F(StateApplyTest, RollsBackAllBatchesOfATransaction) {
   EXPECT_FALSE(apply(first).is_duplicate());
   EXPECT_FALSE(apply(second).is_duplicate());
   EXPECT_THAT(commit().events, SizeIs(2));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(StateApplyTest, ReportsPermissionsBeforeTheCommit) {
@@ -163,7 +163,7 @@ std::vector<std::string> random_log(unsigned seed) {
   };
   const auto any_user = [&] { return "user" + std::to_string(pick(3)); };
   CommandFactory commands;
-  std::vector<std::string> log{commands.initialize().SerializeAsString()};
+  std::vector<std::string> log{commands.initialize_cluster().SerializeAsString()};
   for (const char* team : {"0", "1"})
     log.push_back(commands.put_team(team).SerializeAsString());
   std::vector<log::Command> created;
@@ -176,7 +176,7 @@ std::vector<std::string> random_log(unsigned seed) {
         command = commands.publish(any_key(), "content " + std::to_string(pick(5)), "text");
         break;
       case 3:
-        command = commands.remove(any_key());
+        command = commands.delete_config(any_key());
         break;
       case 4:
         command = commands.roll_back(any_key(), static_cast<ReleaseNumber>(pick(5)));
@@ -197,7 +197,7 @@ std::vector<std::string> random_log(unsigned seed) {
         command = commands.grant(any_user(), "viewer", pick(2) == 0 ? "dev" : "", pick(2) == 0);
         break;
       case 10:
-        command = commands.make();
+        command = commands.make_command();
         command.mutable_delete_user()->set_name(any_user());
         break;
       case 11:
@@ -205,18 +205,18 @@ std::vector<std::string> random_log(unsigned seed) {
         command.mutable_put_user()->set_disabled(pick(2) == 0);
         break;
       case 12:
-        command = commands.make();
+        command = commands.make_command();
         command.mutable_revoke_token()->set_token_id("token" + std::to_string(i));
         command.mutable_revoke_token()->set_user(any_user());
         command.mutable_revoke_token()->set_expires_ms(command.time_ms() + pick(7'200'000));
         break;
       case 13:
-        command = commands.make();
+        command = commands.make_command();
         for (int n = pick(4); n >= 0; --n)
           command.mutable_record_audit()->add_records()->set_outcome("permission_denied");
         break;
       case 14:
-        command = commands.make();
+        command = commands.make_command();
         if (pick(3) == 0) {
           command.mutable_delete_application()->set_name("app" + std::to_string(pick(3)));
         } else {
@@ -225,7 +225,7 @@ std::vector<std::string> random_log(unsigned seed) {
         }
         break;
       default:
-        command = created.empty() ? commands.remove(any_key())
+        command = created.empty() ? commands.delete_config(any_key())
                                : created[static_cast<std::size_t>(pick(static_cast<int>(created.size())))];
         break;
     }
@@ -245,11 +245,11 @@ class Deterministic : public testing::TestWithParam<unsigned> {};
 TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
   const auto log = random_log(GetParam());
   const TempDirectory directory;
-  const Options options{.idempotency_ttl = std::chrono::hours(1),
+  const StateOptions options{.idempotency_ttl = std::chrono::hours(1),
                         .max_idempotency_keys = 50,
                         .max_releases_per_config = 5,
-                        .max_audit_changes = 100,
-                        .max_audit_attempts = 30,
+                        .max_change_audit_records = 100,
+                        .max_attempt_audit_records = 30,
                         .max_revoked_tokens_per_user = 2};
   const Path one_file = directory.path() / "one.db";
   const Path other_file = directory.path() / "other.db";
@@ -258,7 +258,7 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
   std::mt19937 dice(GetParam() + 1);
 
   Revision last = 0;
-  for (Index index = 1; index <= log.size(); ++index) {
+  for (LogIndex index = 1; index <= log.size(); ++index) {
     const auto first = one->apply(index, log[index - 1]);
     const auto second = other->apply(index, log[index - 1]);
     ASSERT_TRUE(first && second);
@@ -273,19 +273,19 @@ TEST_P(Deterministic, HasTheSameStateForTheSameLogInAnyBatches) {
     if (dice() % 60 == 0) {  // simulates a restart, or a failure after which the log applies uncommitted commands again
       dice() % 2 == 0 ? other->roll_back() : other.reset();
       if (!other) other = State::open(other_file, options).value();
-      for (Index again = other->position().applied_index + 1; again <= index; ++again)
+      for (LogIndex again = other->position().applied_index + 1; again <= index; ++again)
         ASSERT_TRUE(other->apply(again, log[again - 1]));
     }
   }
   ASSERT_TRUE(other->commit());
-  EXPECT_EQ(one->checksum().value(), other->checksum().value());
+  EXPECT_EQ(one->compute_checksum().value(), other->compute_checksum().value());
   EXPECT_EQ(one->position().revision, other->position().revision);
 
   auto third = State::open(directory.path() / "third.db", options).value();
-  for (Index index = 1; index < log.size(); ++index)
+  for (LogIndex index = 1; index < log.size(); ++index)
     ASSERT_TRUE(third->apply(index, log[index - 1]));
   ASSERT_TRUE(third->commit());
-  EXPECT_NE(one->checksum().value(), third->checksum().value());
+  EXPECT_NE(one->compute_checksum().value(), third->compute_checksum().value());
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Deterministic, testing::Values(1u, 2u, 3u));

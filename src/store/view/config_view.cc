@@ -64,14 +64,14 @@ void throw_if_failed(const Result<>& result) {
 class ChangeCounters {
  public:
   void add(std::string_view address) {
-    const AddressParts segments = split_address(address);
+    const ConfigAddressParts segments = split_config_address(address);
     ++total_;
     ++by_environment_[hash(address, segments.environment) % by_environment_.size()];
     ++by_application_[hash(address, segments.application) % by_application_.size()];
   }
 
   std::uint64_t get(std::string_view prefix) const {
-    const AddressParts segments = split_address(prefix);
+    const ConfigAddressParts segments = split_config_address(prefix);
     if (!segments.application.empty()) return by_application_[hash(prefix, segments.application) % by_application_.size()];
     if (!segments.environment.empty()) return by_environment_[hash(prefix, segments.environment) % by_environment_.size()];
     return total_;
@@ -90,7 +90,7 @@ class ChangeCounters {
 
 }  // namespace
 
-struct View::Impl {
+struct ConfigView::Impl {
   using WaitList = Waiter::WaitList;
   using Registration = Waiter::Registration;
   using WaitLists = std::unordered_map<std::string, WaitList, TextHash, std::equal_to<>>;
@@ -104,16 +104,16 @@ struct View::Impl {
   bool put(const PackedReleasePtr& release);
   const PackedRelease* find(std::string_view address);
   ReleasePtr find_unpacked(std::string_view address);
-  static void add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due);
-  static void add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due);
+  static void add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due_waiters);
+  static void add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due_waiters);
   RevisionIndex& revision_index(const PackedRelease& release) {
-    return release.gray() == nullptr ? by_revision : gray_by_change;
+    return release.gray_releases() == nullptr ? by_revision : gray_by_change;
   }
-  void add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const Filter& filter, Revision max_revision,
+  void add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter, Revision max_revision,
                 ReleaseMatches& found) const;
-  // For View::changes(), unsorted. Lowers `changes.revision` if it stops early, and counts `changes.looked_at`.
+  // For ConfigView::changes(), unsorted. Lowers `changes.revision` if it stops early, and counts `changes.looked_at`.
   // `only_oldest`: it may stop within a revision, when it has found a release.
-  ReleaseMatches search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest, const Filter& filter,
+  ReleaseMatches search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest, const ReleaseFilter& filter,
                const InstanceIdentity& instance, ChangeBatch& changes);
 
   // After load_on_demand(), until all parts are taken. No key of a part is changed before the part is taken.
@@ -124,7 +124,7 @@ struct View::Impl {
     std::size_t next_shard = 0;  // all parts before this one are taken
   };
   Result<> merge_shard(std::size_t shard);
-  Result<> merge_containing_shard(std::string_view address) { return loading ? merge_shard(loading->shards->shard_index(address)) : Result<>(); }
+  Result<> merge_containing_shard(std::string_view address) { return loading ? merge_shard(loading->shards->find_shard_index(address)) : Result<>(); }
   std::vector<std::size_t> missing_shards(std::span<const WatchKey> watch_keys) const;
   // The first release whose key is not less than `text`, or with `is_after` greater.
   AddressIndex::const_iterator seek(std::string_view text, bool is_after);
@@ -146,7 +146,7 @@ struct View::Impl {
   std::uint64_t content_bytes = 0;
 };
 
-View::Impl::WaitList& View::Impl::get_wait_list(std::string_view text, bool prefix) {
+ConfigView::Impl::WaitList& ConfigView::Impl::get_wait_list(std::string_view text, bool prefix) {
   WaitLists& entries = wait_lists(prefix);
   auto it = entries.find(text);
   if (it == entries.end()) {
@@ -158,14 +158,14 @@ View::Impl::WaitList& View::Impl::get_wait_list(std::string_view text, bool pref
   return it->second;
 }
 
-void View::Impl::link(Registration& registration, WaitList& list) {
+void ConfigView::Impl::link(Registration& registration, WaitList& list) {
   registration.wait_list = &list;
   registration.next = list.first;
   if (list.first != nullptr) list.first->previous = &registration;
   list.first = &registration;
 }
 
-void View::Impl::unlink(Registration& registration) {
+void ConfigView::Impl::unlink(Registration& registration) {
   WaitList& list = *registration.wait_list;
   if (registration.previous != nullptr) registration.previous->next = registration.next;
   if (registration.next != nullptr) registration.next->previous = registration.previous;
@@ -179,18 +179,18 @@ void View::Impl::unlink(Registration& registration) {
   entries.erase(entries.find(*list.text));
 }
 
-void View::Impl::update_stats(const PackedRelease& release, bool add) {
+void ConfigView::Impl::update_stats(const PackedRelease& release, bool add) {
   if (release.deleted()) return;
   CHECK(add || (config_count > 0 && content_bytes >= release.content_size()), release.address(), config_count, content_bytes);
   config_count += add ? 1 : std::size_t(-1);
   content_bytes += add ? release.content_size() : -release.content_size();
 }
 
-Result<> View::Impl::merge_shard(std::size_t shard) {
+Result<> ConfigView::Impl::merge_shard(std::size_t shard) {
   if (loading->is_merged[shard]) return {};
-  const Result<ShardLoader::Releases>& releases = loading->shards->get(shard);
+  const Result<ShardLoader::Releases>& releases = loading->shards->get_or_load(shard);
   if (!releases) return fail(releases.error());
-  auto next = by_address.lower_bound(std::string_view(loading->shards->shard_start(shard)));
+  auto next = by_address.lower_bound(std::string_view(loading->shards->shard_start_address(shard)));
   for (const PackedReleasePtr& release : *releases) {
     next = std::next(by_address.insert(next, release));
     RevisionIndex& order = revision_index(*release);
@@ -202,38 +202,38 @@ Result<> View::Impl::merge_shard(std::size_t shard) {
 }
 
 // Those that can have changes for the interests. A part can be listed twice.
-std::vector<std::size_t> View::Impl::missing_shards(std::span<const WatchKey> watch_keys) const {
+std::vector<std::size_t> ConfigView::Impl::missing_shards(std::span<const WatchKey> watch_keys) const {
   std::vector<std::size_t> missing;
   if (!loading) return missing;
   const ShardLoader& shards = *loading->shards;
   for (const WatchKey& watch_key : watch_keys) {
     if (watch_key.after_revision >= loading->revision) continue;
-    const std::size_t first = shards.shard_index(watch_key.address);
+    const std::size_t first = shards.find_shard_index(watch_key.address);
     for (std::size_t shard = first; shard < shards.shard_count(); ++shard) {
-      if (shard != first && !(watch_key.is_prefix && shards.shard_start(shard).starts_with(watch_key.address))) break;
+      if (shard != first && !(watch_key.is_prefix && shards.shard_start_address(shard).starts_with(watch_key.address))) break;
       if (!loading->is_merged[shard]) missing.push_back(shard);
     }
   }
   return missing;
 }
 
-AddressIndex::const_iterator View::Impl::seek(std::string_view text, bool is_after) {
+AddressIndex::const_iterator ConfigView::Impl::seek(std::string_view text, bool is_after) {
   const auto search = [&] { return is_after ? by_address.upper_bound(text) : by_address.lower_bound(text); };
   if (!loading) return search();
   const ShardLoader& shards = *loading->shards;
-  for (std::size_t shard = shards.shard_index(text);; ++shard) {
+  for (std::size_t shard = shards.find_shard_index(text);; ++shard) {
     throw_if_failed(merge_shard(shard));
     const auto it = search();
-    if (shard + 1 == shards.shard_count() || (it != by_address.end() && (*it)->address() < shards.shard_start(shard + 1))) return it;
+    if (shard + 1 == shards.shard_count() || (it != by_address.end() && (*it)->address() < shards.shard_start_address(shard + 1))) return it;
   }
 }
 
-bool View::Impl::put(const PackedReleasePtr& release) {
+bool ConfigView::Impl::put(const PackedReleasePtr& release) {
   if (!merge_containing_shard(release->address())) return false;  // each read of the key fails
   if (const auto existing = by_address.find(release->address()); existing != by_address.end()) {
     if ((*existing)->last_change_revision() >= release->last_change_revision()) return false;
     update_stats(**existing, false);
-    if ((*existing)->gray() != nullptr) {
+    if ((*existing)->gray_releases() != nullptr) {
       const ReleasePtr replaced = (*existing)->unpack();
       replaced_cache.put(replaced->address_text, replaced, size_with_gray_releases(*replaced));
     }
@@ -250,13 +250,13 @@ bool View::Impl::put(const PackedReleasePtr& release) {
   return true;
 }
 
-const PackedRelease* View::Impl::find(std::string_view address) {
+const PackedRelease* ConfigView::Impl::find(std::string_view address) {
   if (loading) throw_if_failed(merge_containing_shard(address));
   const auto it = by_address.find(address);
   return it == by_address.end() ? nullptr : it->get();
 }
 
-ReleasePtr View::Impl::find_unpacked(std::string_view address) {
+ReleasePtr ConfigView::Impl::find_unpacked(std::string_view address) {
   const ReleasePtr* const known = unpacked_cache.find(address);
   if (known != nullptr && *known) return *known;
   const PackedRelease* const release = find(address);
@@ -268,21 +268,21 @@ ReleasePtr View::Impl::find_unpacked(std::string_view address) {
 }
 
 // Adds the waiters of this key or prefix that have not seen `revision`.
-void View::Impl::add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due) {
+void ConfigView::Impl::add_due(const WaitList& list, Revision revision, std::vector<Waiter*>& due_waiters) {
   for (const Registration* entry = list.first; entry != nullptr; entry = entry->next) {
-    if (revision > entry->after_revision) due.push_back(entry->waiter);
+    if (revision > entry->after_revision) due_waiters.push_back(entry->waiter);
   }
 }
 
-void View::Impl::add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due) {
-  if (release.gray() == nullptr) return add_due(list, release.revision(), due);
+void ConfigView::Impl::add_due(const WaitList& list, const PackedRelease& release, std::vector<Waiter*>& due_waiters) {
+  if (release.gray_releases() == nullptr) return add_due(list, release.revision(), due_waiters);
   for (const Registration* entry = list.first; entry != nullptr; entry = entry->next) {
-    if (effective_revision(release, *entry->waiter->instance_) > entry->after_revision) due.push_back(entry->waiter);
+    if (effective_revision(release, *entry->waiter->instance_) > entry->after_revision) due_waiters.push_back(entry->waiter);
   }
 }
 
 // Adds the matching releases with gray releases, up to this revision.
-void View::Impl::add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const Filter& filter,
+void ConfigView::Impl::add_gray(const WatchKeyMatcher& matcher, const InstanceIdentity& instance, const ReleaseFilter& filter,
                           Revision max_revision, ReleaseMatches& found) const {
   if (gray_by_change.empty() || matcher.min_revision() == std::numeric_limits<Revision>::max()) return;
   for (auto it = gray_by_change.lower_bound({matcher.min_revision() + 1, nullptr}); it != gray_by_change.end(); ++it) {
@@ -302,9 +302,9 @@ bool is_same_release(const ReleasePtr& a, const ReleasePtr& b) {
          (a && b && a->etag == b->etag && a->md5 == b->md5 && a->address_text == b->address_text && a->gray_releases == b->gray_releases);
 }
 
-View::View() : impl_(std::make_unique<Impl>()) {}
+ConfigView::ConfigView() : impl_(std::make_unique<Impl>()) {}
 
-View::~View() {
+ConfigView::~ConfigView() {
   for (auto* wait_lists : {&impl_->addresses, &impl_->prefixes}) {
     for (auto& [text, wait_list] : *wait_lists) {
       for (auto* entry = wait_list.first; entry != nullptr; entry = entry->next)
@@ -315,12 +315,12 @@ View::~View() {
     waiter->view_ = nullptr;
 }
 
-void View::check_thread() const {
+void ConfigView::assert_owner_thread() const {
   CHECK(owner_thread_ == std::this_thread::get_id() || owner_thread_ == std::thread::id());
 }
 
-void View::load(std::span<const PackedReleasePtr> releases, Revision revision) {
-  check_thread();
+void ConfigView::load(std::span<const PackedReleasePtr> releases, Revision revision) {
+  assert_owner_thread();
   ++load_count_;
   impl_->loading.reset();
   impl_->by_address.clear();
@@ -334,7 +334,7 @@ void View::load(std::span<const PackedReleasePtr> releases, Revision revision) {
   by_revision.reserve(releases.size());
   for (const PackedReleasePtr& release : releases) {
     impl_->by_address.insert(impl_->by_address.end(), release);  // no search is needed when they are in order
-    if (release->gray() == nullptr) {
+    if (release->gray_releases() == nullptr) {
       by_revision.emplace_back(release->revision(), release.get());
     } else {
       impl_->gray_by_change.emplace(release->last_change_revision(), release.get());
@@ -345,40 +345,40 @@ void View::load(std::span<const PackedReleasePtr> releases, Revision revision) {
   impl_->by_revision.insert(by_revision.begin(), by_revision.end());
   revision_ = revision;
 
-  std::vector<Waiter*> due;
+  std::vector<Waiter*> due_waiters;
   for (const auto& [text, wait_list] : impl_->addresses) {
-    if (const PackedRelease* const release = impl_->find(text)) Impl::add_due(wait_list, *release, due);
+    if (const PackedRelease* const release = impl_->find(text)) Impl::add_due(wait_list, *release, due_waiters);
   }
   for (const auto& [text, wait_list] : impl_->prefixes) {
     Revision latest = 0;
     for (auto it = impl_->by_address.lower_bound(std::string_view(text));
          it != impl_->by_address.end() && (*it)->address().starts_with(text); ++it) {
       latest = std::max(latest, (*it)->revision());
-      if ((*it)->gray() != nullptr) Impl::add_due(wait_list, **it, due);
+      if ((*it)->gray_releases() != nullptr) Impl::add_due(wait_list, **it, due_waiters);
     }
-    Impl::add_due(wait_list, latest, due);
+    Impl::add_due(wait_list, latest, due_waiters);
   }
   Impl::Callbacks callbacks;
-  take_waiters(due, callbacks);
+  take_waiters(due_waiters, callbacks);
   take_revision_waiters(callbacks);
   for (const auto& on_wake : callbacks)
     on_wake();
 }
 
-void View::load_on_demand(std::shared_ptr<ShardLoader> shards, Revision revision) {
+void ConfigView::load_on_demand(std::shared_ptr<ShardLoader> shard_loader, Revision revision) {
   CHECK(waiter_count() == 0, waiter_count());
   load({}, revision);
-  impl_->config_count = shards->config_count();
-  std::vector<bool> is_merged(shards->shard_count());
-  impl_->loading = {.shards = std::move(shards), .revision = revision, .is_merged = std::move(is_merged)};
+  impl_->config_count = shard_loader->config_count();
+  std::vector<bool> is_merged(shard_loader->shard_count());
+  impl_->loading = {.shards = std::move(shard_loader), .revision = revision, .is_merged = std::move(is_merged)};
 }
 
-bool View::is_loading() const {
+bool ConfigView::is_loading() const {
   return impl_->loading.has_value();
 }
 
-bool View::try_merge_next_shard() {
-  check_thread();
+bool ConfigView::try_merge_next_shard() {
+  assert_owner_thread();
   auto& loading = impl_->loading;
   if (!loading || !loading->shards->is_loaded(loading->next_shard) || !impl_->merge_shard(loading->next_shard))
     return false;
@@ -386,8 +386,8 @@ bool View::try_merge_next_shard() {
   return true;
 }
 
-void View::update(std::span<const PackedReleasePtr> releases, Revision revision) {
-  check_thread();
+void ConfigView::update(std::span<const PackedReleasePtr> releases, Revision revision) {
+  assert_owner_thread();
   std::vector<const PackedRelease*> changed;
   for (const PackedReleasePtr& release : releases) {
     if (impl_->put(release)) changed.push_back(release.get());
@@ -396,27 +396,27 @@ void View::update(std::span<const PackedReleasePtr> releases, Revision revision)
 
   // Waiters are removed after each release, so that a commit with many releases visits each of them once.
   Impl::Callbacks callbacks;
-  std::vector<Waiter*> due;
+  std::vector<Waiter*> due_waiters;
   for (const PackedRelease* release : changed) {
     const std::string_view address = release->address();
-    if (const auto it = impl_->addresses.find(address); it != impl_->addresses.end()) Impl::add_due(it->second, *release, due);
+    if (const auto it = impl_->addresses.find(address); it != impl_->addresses.end()) Impl::add_due(it->second, *release, due_waiters);
     for (const auto& [length, count] : impl_->prefix_lengths) {
       if (length > address.size()) break;
       if (const auto it = impl_->prefixes.find(address.substr(0, length)); it != impl_->prefixes.end())
-        Impl::add_due(it->second, *release, due);
+        Impl::add_due(it->second, *release, due_waiters);
     }
-    for (Waiter* waiter : due)
-      waiter->unchanged_through_ = std::min(before, effective_revision(*release, *waiter->instance_) - 1);
-    take_waiters(due, callbacks);
-    due.clear();
+    for (Waiter* waiter : due_waiters)
+      waiter->last_unchanged_revision_ = std::min(before, effective_revision(*release, *waiter->instance_) - 1);
+    take_waiters(due_waiters, callbacks);
+    due_waiters.clear();
   }
   take_revision_waiters(callbacks);
   for (const auto& on_wake : callbacks)
     on_wake();
 }
 
-void View::remove_tombstone(std::string_view address, Revision revision) {
-  check_thread();
+void ConfigView::remove_tombstone(std::string_view address, Revision revision) {
+  assert_owner_thread();
   if (!impl_->merge_containing_shard(address)) return;
   const auto existing = impl_->by_address.find(address);
   if (existing == impl_->by_address.end() || !(*existing)->deleted() || (*existing)->revision() != revision) return;
@@ -426,67 +426,67 @@ void View::remove_tombstone(std::string_view address, Revision revision) {
   impl_->change_counters.add(address);
 }
 
-void View::take_waiters(const std::vector<Waiter*>& due, std::vector<std::function<void()>>& callbacks) {
-  for (Waiter* waiter : due) {
+void ConfigView::take_waiters(const std::vector<Waiter*>& due_waiters, std::vector<std::function<void()>>& callbacks) {
+  for (Waiter* waiter : due_waiters) {
     if (!waiter->is_waiting()) continue;  // it is listed twice
     callbacks.push_back(std::move(waiter->on_wake_));
     remove_waiter(*waiter);
   }
 }
 
-void View::take_revision_waiters(std::vector<std::function<void()>>& callbacks) {
+void ConfigView::take_revision_waiters(std::vector<std::function<void()>>& callbacks) {
   while (!impl_->awaiting.empty() && impl_->awaiting.begin()->first <= revision_)
     take_waiters({impl_->awaiting.begin()->second}, callbacks);
 }
 
-ReleasePtr View::find(std::string_view address) const {
-  check_thread();
+ReleasePtr ConfigView::find(std::string_view address) const {
+  assert_owner_thread();
   return impl_->find_unpacked(address);
 }
 
-ReleasePtr View::find(std::string_view address, const InstanceIdentity& instance) const {
-  check_thread();
+ReleasePtr ConfigView::find(std::string_view address, const InstanceIdentity& instance) const {
+  assert_owner_thread();
   ReleasePtr release = impl_->find_unpacked(address);
   return release && release->gray_releases ? release->gray_releases->select_release(release, instance) : release;
 }
 
-ReleasePtr View::find_previous_gray(std::string_view address, const InstanceIdentity& instance) const {
-  check_thread();
+ReleasePtr ConfigView::find_previous_gray_release(std::string_view address, const InstanceIdentity& instance) const {
+  assert_owner_thread();
   const ReleasePtr* const replaced = impl_->replaced_cache.find(address);
   return replaced == nullptr ? nullptr : (*replaced)->gray_releases->select_release(*replaced, instance);
 }
 
-const PackedRelease* View::find_packed(std::string_view address) const {
-  check_thread();
+const PackedRelease* ConfigView::find_packed(std::string_view address) const {
+  assert_owner_thread();
   return impl_->find(address);
 }
 
-std::size_t View::config_count() const {
+std::size_t ConfigView::config_count() const {
   return impl_->config_count;
 }
-std::size_t View::waiter_count() const {
+std::size_t ConfigView::waiter_count() const {
   return impl_->waiter_count;
 }
-std::uint64_t View::content_bytes() const {
+std::uint64_t ConfigView::content_bytes() const {
   return impl_->content_bytes;
 }
 
-std::uint64_t View::prefix_generation(std::string_view prefix) const {
-  check_thread();
+std::uint64_t ConfigView::prefix_generation(std::string_view prefix) const {
+  assert_owner_thread();
   return load_count_ + impl_->change_counters.get(prefix);
 }
 
 // Searches both the releases that match the interests and the revisions after theirs, in alternating steps, and uses
 // the search that ends first. So the cost is the number of recent changes for a watcher that is nearly up to date, the
 // size of the result for one that is far behind, and the number of configs for one with few configs.
-ReleaseMatches View::Impl::search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest, const Filter& filter,
+ReleaseMatches ConfigView::Impl::search(std::span<const WatchKey> watch_keys, std::size_t limit, bool only_oldest, const ReleaseFilter& filter,
                          const InstanceIdentity& instance, ChangeBatch& changes) {
   for (const std::size_t shard : missing_shards(watch_keys))
     throw_if_failed(merge_shard(shard));
   ReleaseMatches found;
   WatchKeyScanner scan(by_address, watch_keys, instance);
   if (std::ranges::none_of(watch_keys, &WatchKey::is_prefix)) {
-    while (scan.step(filter, found))
+    while (scan.scan_next(filter, found))
       ++changes.scanned_count;
     return found;
   }
@@ -495,7 +495,7 @@ ReleaseMatches View::Impl::search(std::span<const WatchKey> watch_keys, std::siz
   constexpr Revision kLast = std::numeric_limits<Revision>::max();
   auto next = matcher.min_revision() == kLast ? by_revision.end() : by_revision.lower_bound({matcher.min_revision() + 1, nullptr});
   Revision scanned_revision = matcher.min_revision();
-  while (scan.step(filter, found)) {
+  while (scan.scan_next(filter, found)) {
     ++changes.scanned_count;
     const bool enough = limit != 0 && (recent.size() >= limit || changes.scanned_count >= kMaxScanned);
     const bool at_end = next == by_revision.end();
@@ -512,18 +512,18 @@ ReleaseMatches View::Impl::search(std::span<const WatchKey> watch_keys, std::siz
   return found;
 }
 
-View::OldestChange View::find_oldest_change(std::span<const WatchKey> watch_keys, const Filter& filter,
+ConfigView::OldestChangeResult ConfigView::find_oldest_change(std::span<const WatchKey> watch_keys, const ReleaseFilter& filter,
                                        const InstanceIdentity& instance) const {
-  check_thread();
+  assert_owner_thread();
   ChangeBatch searched{.releases = {}, .revision = revision_};
   const ReleaseMatches found = impl_->search(watch_keys, 1, true, filter, instance, searched);
   if (found.empty()) return {.found = false, .revision = searched.revision};
   return {.found = true, .revision = std::ranges::min(found, {}, &ReleaseMatch::revision).revision};
 }
 
-View::ChangeBatch View::find_changes(std::span<const WatchKey> watch_keys, std::size_t limit, const Filter& filter,
+ConfigView::ChangeBatch ConfigView::find_changes(std::span<const WatchKey> watch_keys, std::size_t limit, const ReleaseFilter& filter,
                             const InstanceIdentity& instance) const {
-  check_thread();
+  assert_owner_thread();
   ChangeBatch changes{.releases = {}, .revision = revision_};
   ReleaseMatches found = impl_->search(watch_keys, limit, false, filter, instance, changes);
   std::ranges::sort(found, {}, [](const ReleaseMatch& entry) { return std::pair(entry.revision, entry.release->address()); });
@@ -543,8 +543,8 @@ View::ChangeBatch View::find_changes(std::span<const WatchKey> watch_keys, std::
   return changes;
 }
 
-bool View::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
-  check_thread();
+bool ConfigView::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
+  assert_owner_thread();
   constexpr std::size_t kMaxCheapSteps = 128, kMaxCheapShards = 4;
   if (impl_->missing_shards(watch_keys).size() > kMaxCheapShards) return false;
   if (std::ranges::none_of(watch_keys, &WatchKey::is_prefix)) return watch_keys.size() < kMaxCheapSteps;
@@ -554,18 +554,18 @@ bool View::is_cheap_to_scan(std::span<const WatchKey> watch_keys) const {
   WatchKeyScanner matching(impl_->by_address, watch_keys, kNonGrayInstance);
   ReleaseMatches ignored;
   for (std::size_t steps = 0; steps < kMaxCheapSteps; ++steps, ++newer) {
-    if (newer == impl_->by_revision.end() || !matching.step({}, ignored)) return true;
+    if (newer == impl_->by_revision.end() || !matching.scan_next({}, ignored)) return true;
   }
   return false;
 }
 
-void View::wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
+void ConfigView::wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys, std::function<void()> on_wake,
                 const InstanceIdentity& instance) {
-  check_thread();
+  assert_owner_thread();
   CHECK(!waiter.is_waiting());
   waiter.view_ = this;
   waiter.instance_ = &instance;
-  waiter.unchanged_through_ = 0;
+  waiter.last_unchanged_revision_ = 0;
   waiter.on_wake_ = std::move(on_wake);
   waiter.registration_count_ = watch_keys.size();
   waiter.registrations_ = std::make_unique<Waiter::Registration[]>(watch_keys.size());
@@ -578,8 +578,8 @@ void View::wait_for_change(Waiter& waiter, std::span<const WatchKey> watch_keys,
   ++impl_->waiter_count;
 }
 
-void View::wait_for_revision(Waiter& waiter, Revision revision, std::function<void()> on_wake) {
-  check_thread();
+void ConfigView::wait_for_revision(Waiter& waiter, Revision revision, std::function<void()> on_wake) {
+  assert_owner_thread();
   CHECK(!waiter.is_waiting());
   CHECK(revision_ < revision, revision_, revision);  // otherwise nothing may ever wake it
   waiter.view_ = this;
@@ -589,7 +589,7 @@ void View::wait_for_revision(Waiter& waiter, Revision revision, std::function<vo
   ++impl_->waiter_count;
 }
 
-void View::remove_waiter(Waiter& waiter) {
+void ConfigView::remove_waiter(Waiter& waiter) {
   if (waiter.view_ != this) return;
   if (waiter.awaited_revision_ != 0) impl_->awaiting.erase({std::exchange(waiter.awaited_revision_, 0), &waiter});
   for (std::size_t i = 0; i < waiter.registration_count_; ++i)
@@ -601,18 +601,18 @@ void View::remove_waiter(Waiter& waiter) {
   --impl_->waiter_count;
 }
 
-std::string_view View::lower_bound_address(std::string_view start) const {
-  check_thread();
+std::string_view ConfigView::lower_bound_address(std::string_view start) const {
+  assert_owner_thread();
   const auto it = impl_->seek(start, false);
   return it == impl_->by_address.end() ? std::string_view() : (*it)->address();
 }
 
-std::vector<PackedReleasePtr> View::list(std::string_view prefix, std::string_view after, std::size_t limit,
+std::vector<PackedReleasePtr> ConfigView::list_by_prefix(std::string_view prefix, std::string_view after_address, std::size_t limit,
                                   TombstonePolicy tombstones) const {
-  check_thread();
+  assert_owner_thread();
   const AddressIndex& entries = impl_->by_address;
   std::vector<PackedReleasePtr> out;
-  auto it = after.empty() || after < prefix ? impl_->seek(prefix, false) : impl_->seek(after, true);
+  auto it = after_address.empty() || after_address < prefix ? impl_->seek(prefix, false) : impl_->seek(after_address, true);
   while (it != entries.end() && (*it)->address().starts_with(prefix) && out.size() < limit) {
     if (tombstones == TombstonePolicy::include || !(*it)->deleted()) out.push_back(*it);
     it = impl_->loading ? impl_->seek((*it)->address(), true) : std::next(it);

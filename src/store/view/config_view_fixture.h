@@ -30,23 +30,23 @@ inline ConfigEvent make_deletion(std::string address, Revision revision) {
   return {.revision = revision, .release = make_release(std::move(address), revision, "", true)};
 }
 
-inline void load(View& view, const std::vector<ReleasePtr>& releases, Revision revision) {
+inline void load_view(ConfigView& view, const std::vector<ReleasePtr>& releases, Revision revision) {
   std::vector<PackedReleasePtr> packed;
   for (const ReleasePtr& entry : releases)
     packed.push_back(PackedRelease::pack(entry));
   view.load(packed, revision);
 }
 
-inline void update(View& view, std::initializer_list<ConfigEvent> events) {
+inline void apply_events(ConfigView& view, std::initializer_list<ConfigEvent> events) {
   const std::vector<ConfigEvent> all(events);
   view.update(pack(all), all.back().revision);
 }
 
-inline WatchKey watch_address(std::string text, Revision after = 0) {
-  return {.address = std::move(text), .is_prefix = false, .after_revision = after};
+inline WatchKey watch_address(std::string address, Revision after_revision = 0) {
+  return {.address = std::move(address), .is_prefix = false, .after_revision = after_revision};
 }
-inline WatchKey watch_prefix(std::string text, Revision after = 0) {
-  return {.address = std::move(text), .is_prefix = true, .after_revision = after};
+inline WatchKey watch_prefix(std::string prefix, Revision after_revision = 0) {
+  return {.address = std::move(prefix), .is_prefix = true, .after_revision = after_revision};
 }
 
 inline std::vector<std::string> format_releases(const std::vector<ReleasePtr>& releases) {
@@ -63,7 +63,7 @@ inline std::vector<std::string> format_releases(const std::vector<PackedReleaseP
   return out;
 }
 
-inline std::vector<std::string> changes(const View& view, std::vector<WatchKey> watch_keys, std::size_t limit = 0) {
+inline std::vector<std::string> format_changes(const ConfigView& view, std::vector<WatchKey> watch_keys, std::size_t limit = 0) {
   return format_releases(view.find_changes(watch_keys, limit).releases);
 }
 
@@ -71,7 +71,7 @@ inline std::vector<std::string> changes(const View& view, std::vector<WatchKey> 
 struct CountingWaiter {
   Waiter waiter;
   int wake_count = 0;
-  void wait(View& view, std::vector<WatchKey> watch_keys) {
+  void wait(ConfigView& view, std::vector<WatchKey> watch_keys) {
     view.wait_for_change(waiter, watch_keys, [this] { ++wake_count; });
   }
 };

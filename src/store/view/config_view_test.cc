@@ -19,7 +19,7 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 
 TEST(View, CountsTheChangesBelowAPrefix) {
-  View view;
+  ConfigView view;
   const auto counts = [&] {
     std::vector<std::uint64_t> all;
     for (const char* text : {"", "pr", "prod/", "prod/sh", "prod/shop/", "prod/shop/default/a"})
@@ -28,24 +28,24 @@ TEST(View, CountsTheChangesBelowAPrefix) {
   };
   auto before = counts();
   const auto all_increase = [&] { return std::ranges::equal(std::exchange(before, counts()), before, std::less()); };
-  update(view, {make_event("prod/shop/default/a", 1)});
+  apply_events(view, {make_event("prod/shop/default/a", 1)});
   EXPECT_TRUE(all_increase());
-  update(view, {make_deletion("prod/shop/default/a", 2)});
+  apply_events(view, {make_deletion("prod/shop/default/a", 2)});
   EXPECT_TRUE(all_increase());
-  load(view, {}, 2);
+  load_view(view, {}, 2);
   EXPECT_TRUE(all_increase());
-  update(view, {make_event("prod/bank/default/a", 3)});
+  apply_events(view, {make_event("prod/bank/default/a", 3)});
   EXPECT_EQ(view.prefix_generation("prod/shop/"), before[4]);
 }
 
 TEST(View, FindsTheOldestChangeWithoutLookingAtAllOfItsRevision) {
-  View view;
+  ConfigView view;
   std::vector<ReleasePtr> releases{make_release("prod/a/default/newest", 9)};
   for (int i = 0; i < 1000; ++i)
     releases.push_back(make_release(fmt::format("prod/a/default/{}", i), 5));
-  load(view, releases, 9);
+  load_view(view, releases, 9);
   int scanned = 0;
-  const View::Filter counts = [&](const PackedRelease&) { return ++scanned > 0; };
+  const ConfigView::ReleaseFilter counts = [&](const PackedRelease&) { return ++scanned > 0; };
   const auto oldest = view.find_oldest_change(std::vector{watch_prefix("prod/a/", 4)}, counts, kNonGrayInstance);
   EXPECT_TRUE(oldest.found);
   EXPECT_EQ(oldest.revision, 5U);
@@ -54,33 +54,33 @@ TEST(View, FindsTheOldestChangeWithoutLookingAtAllOfItsRevision) {
 }
 
 TEST(View, TellsAWokenWaiterUpToWhereNothingHadChanged) {
-  View view;
+  ConfigView view;
   CountingWaiter watcher;
   watcher.wait(view, {watch_prefix("prod/a/")});
-  update(view, {make_event("prod/b/default/x", 7)});
-  EXPECT_EQ(watcher.waiter.unchanged_through(), 0U);
-  update(view, {make_event("prod/b/default/x", 8), make_event("prod/a/default/x", 9), make_event("prod/a/default/y", 10)});
-  EXPECT_EQ(watcher.waiter.unchanged_through(), 7U);
+  apply_events(view, {make_event("prod/b/default/x", 7)});
+  EXPECT_EQ(watcher.waiter.last_unchanged_revision(), 0U);
+  apply_events(view, {make_event("prod/b/default/x", 8), make_event("prod/a/default/x", 9), make_event("prod/a/default/y", 10)});
+  EXPECT_EQ(watcher.waiter.last_unchanged_revision(), 7U);
 }
 
 TEST(View, ServesLoadedAndChangedReleases) {
-  View view;
+  ConfigView view;
   EXPECT_EQ(view.find("prod/a/default/x.yaml"), nullptr);
-  load(view, {make_release("b", 2, "22"), make_release("a", 1, "1"), make_release("gone", 3, "", true)}, 3);
+  load_view(view, {make_release("b", 2, "22"), make_release("a", 1, "1"), make_release("gone", 3, "", true)}, 3);
   EXPECT_EQ(view.revision(), 3u);
   EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "1");
   EXPECT_TRUE(view.find("gone")->deleted);
   EXPECT_EQ(view.config_count(), 2u);
   EXPECT_EQ(view.content_bytes(), 3u);
 
-  update(view, {make_event("a", 4, "new"), make_deletion("b", 4), make_event("c", 5, "c")});
+  apply_events(view, {make_event("a", 4, "new"), make_deletion("b", 4), make_event("c", 5, "c")});
   EXPECT_EQ(view.revision(), 5u);
   EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "new");
   EXPECT_TRUE(view.find("b")->deleted);
   EXPECT_EQ(view.config_count(), 2u);
   EXPECT_EQ(view.content_bytes(), 4u);
 
-  update(view, {make_event("b", 6, "again")});
+  apply_events(view, {make_event("b", 6, "again")});
   EXPECT_FALSE(view.find("b")->deleted);
   EXPECT_EQ(view.config_count(), 3u);
 }
@@ -93,15 +93,15 @@ TEST(View, SharesOneCopyOfAFrequentlyReadReleaseUntilItChanges) {
     created.etag = fmt::format("\"{}\"", revision);
     return std::make_shared<const Release>(std::move(created));
   };
-  View view;
-  load(view, {published(1, "old")}, 1);
+  ConfigView view;
+  load_view(view, {published(1, "old")}, 1);
   const ReleasePtr first = view.find("a");
   for (int i = 0; i < 10; ++i)
     EXPECT_TRUE(is_same_release(view.find("a"), first));
   const ReleasePtr before = view.find("a");
   EXPECT_EQ(view.find("a"), before);
 
-  update(view, {{.revision = 2, .release = published(2, "new")}});
+  apply_events(view, {{.revision = 2, .release = published(2, "new")}});
   EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "new");
   EXPECT_FALSE(is_same_release(view.find("a"), before));
   EXPECT_EQ(view.find_packed("a")->revision(), 2u);
@@ -109,63 +109,63 @@ TEST(View, SharesOneCopyOfAFrequentlyReadReleaseUntilItChanges) {
 }
 
 TEST(View, IgnoresOlderEvents) {
-  View view;
-  load(view, {make_release("a", 5, "five")}, 5);
-  update(view, {make_event("a", 4, "four"), make_event("a", 5, "other five")});
+  ConfigView view;
+  load_view(view, {make_release("a", 5, "five")}, 5);
+  apply_events(view, {make_event("a", 4, "four"), make_event("a", 5, "other five")});
   EXPECT_EQ(view.find("a")->content.unchecked_bytes(), "five");
   EXPECT_EQ(view.revision(), 5u);
   EXPECT_EQ(view.content_bytes(), 4u);
 }
 
 TEST(View, AdvancesItsRevisionWithoutEvents) {
-  View view;
+  ConfigView view;
   view.update({}, 7);
   EXPECT_EQ(view.revision(), 7u);
 }
 
 TEST(View, ReplacesItsContentWhenLoadedAgain) {
-  View view;
-  load(view, {make_release("a", 1), make_release("b", 2)}, 2);
-  load(view, {make_release("b", 3, "bb")}, 3);
+  ConfigView view;
+  load_view(view, {make_release("a", 1), make_release("b", 2)}, 2);
+  load_view(view, {make_release("b", 3, "bb")}, 3);
   EXPECT_EQ(view.find("a"), nullptr);
   EXPECT_EQ(view.config_count(), 1u);
   EXPECT_EQ(view.content_bytes(), 2u);
 }
 
 TEST(View, ReturnsChangesSinceTheRevisionOfEachInterestOldestFirstAndOnce) {
-  View view;
-  load(view, {make_release("prod/a/1", 9), make_release("prod/a/2", 4), make_release("prod/b/1", 6), make_release("dev/a/1", 5)}, 9);
-  EXPECT_THAT(changes(view, {watch_address("prod/a/1", 8)}), ElementsAre("prod/a/1@9"));
-  EXPECT_THAT(changes(view, {watch_address("prod/a/1", 9)}), IsEmpty());
-  EXPECT_THAT(changes(view, {watch_address("unknown", 0)}), IsEmpty());
-  EXPECT_THAT(changes(view, {watch_prefix("prod/a/", 0)}), ElementsAre("prod/a/2@4", "prod/a/1@9"));
-  EXPECT_THAT(changes(view, {watch_prefix("prod/a/", 4)}), ElementsAre("prod/a/1@9"));
-  EXPECT_THAT(changes(view, {watch_prefix("", 4)}), ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
-  EXPECT_THAT(changes(view, {watch_prefix("zz", 0)}), IsEmpty());
-  EXPECT_THAT(changes(view, {watch_prefix("prod/", 5), watch_address("prod/a/1", 0), watch_address("prod/a/1", 8), watch_prefix("prod/a", 8)}),
+  ConfigView view;
+  load_view(view, {make_release("prod/a/1", 9), make_release("prod/a/2", 4), make_release("prod/b/1", 6), make_release("dev/a/1", 5)}, 9);
+  EXPECT_THAT(format_changes(view, {watch_address("prod/a/1", 8)}), ElementsAre("prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {watch_address("prod/a/1", 9)}), IsEmpty());
+  EXPECT_THAT(format_changes(view, {watch_address("unknown", 0)}), IsEmpty());
+  EXPECT_THAT(format_changes(view, {watch_prefix("prod/a/", 0)}), ElementsAre("prod/a/2@4", "prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {watch_prefix("prod/a/", 4)}), ElementsAre("prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {watch_prefix("", 4)}), ElementsAre("dev/a/1@5", "prod/b/1@6", "prod/a/1@9"));
+  EXPECT_THAT(format_changes(view, {watch_prefix("zz", 0)}), IsEmpty());
+  EXPECT_THAT(format_changes(view, {watch_prefix("prod/", 5), watch_address("prod/a/1", 0), watch_address("prod/a/1", 8), watch_prefix("prod/a", 8)}),
               ElementsAre("prod/b/1@6", "prod/a/1@9"));
 }
 
 TEST(View, ReturnsTombstonesAsChanges) {
-  View view;
-  load(view, {make_release("a", 1)}, 1);
-  update(view, {make_deletion("a", 2)});
-  EXPECT_THAT(changes(view, {watch_address("a", 1)}), ElementsAre("a@2"));
-  EXPECT_THAT(changes(view, {watch_prefix("", 1)}), ElementsAre("a@2"));
+  ConfigView view;
+  load_view(view, {make_release("a", 1)}, 1);
+  apply_events(view, {make_deletion("a", 2)});
+  EXPECT_THAT(format_changes(view, {watch_address("a", 1)}), ElementsAre("a@2"));
+  EXPECT_THAT(format_changes(view, {watch_prefix("", 1)}), ElementsAre("a@2"));
 }
 
 TEST(View, EndsLimitedChangesWithACompleteRevision) {
-  View view;
-  load(view, {make_release("a", 1), make_release("b", 2), make_release("c", 2), make_release("d", 3)}, 3);
-  EXPECT_THAT(changes(view, {watch_prefix("")}, 1), ElementsAre("a@1"));
-  EXPECT_THAT(changes(view, {watch_prefix("")}, 2), ElementsAre("a@1", "b@2", "c@2"));
-  EXPECT_THAT(changes(view, {watch_prefix("", 2)}, 2), ElementsAre("d@3"));
-  EXPECT_THAT(changes(view, {watch_address("d"), watch_address("c"), watch_address("b"), watch_address("a")}, 2), ElementsAre("a@1", "b@2", "c@2"));
+  ConfigView view;
+  load_view(view, {make_release("a", 1), make_release("b", 2), make_release("c", 2), make_release("d", 3)}, 3);
+  EXPECT_THAT(format_changes(view, {watch_prefix("")}, 1), ElementsAre("a@1"));
+  EXPECT_THAT(format_changes(view, {watch_prefix("")}, 2), ElementsAre("a@1", "b@2", "c@2"));
+  EXPECT_THAT(format_changes(view, {watch_prefix("", 2)}, 2), ElementsAre("d@3"));
+  EXPECT_THAT(format_changes(view, {watch_address("d"), watch_address("c"), watch_address("b"), watch_address("a")}, 2), ElementsAre("a@1", "b@2", "c@2"));
 }
 
 TEST(View, ReturnsTheRevisionUpToWhichChangesAreComplete) {
-  View view;
-  load(view, {make_release("a", 1), make_release("b", 2), make_release("c", 2), make_release("d", 3)}, 5);
+  ConfigView view;
+  load_view(view, {make_release("a", 1), make_release("b", 2), make_release("c", 2), make_release("d", 3)}, 5);
   const auto up_to = [&](std::vector<WatchKey> watch_keys, std::size_t limit) {
     return view.find_changes(watch_keys, limit).revision;
   };
@@ -178,8 +178,8 @@ TEST(View, ReturnsTheRevisionUpToWhichChangesAreComplete) {
 }
 
 TEST(View, OmitsFilteredChangesFromTheLimit) {
-  View view;
-  load(view, {make_release("a", 1), make_release("hidden", 2), make_release("c", 3), make_release("d", 4)}, 4);
+  ConfigView view;
+  load_view(view, {make_release("a", 1), make_release("hidden", 2), make_release("c", 3), make_release("d", 4)}, 4);
   const auto is_visible = [](const PackedRelease& entry) { return entry.address() != "hidden"; };
   const std::vector<WatchKey> all{watch_prefix("")}, entry{watch_address("hidden")};
   EXPECT_THAT(format_releases(view.find_changes(all, 2, is_visible).releases), ElementsAre("a@1", "c@3"));
@@ -196,14 +196,14 @@ class Costs : public testing::Test {
     std::vector<ReleasePtr> all;
     for (std::size_t i = 0; i < kConfigs; ++i)
       all.push_back(make_release("prod/" + std::to_string(i % kApplications) + "/default/" + std::to_string(i), i + 1));
-    load(view, all, kConfigs);
+    load_view(view, all, kConfigs);
   }
   // Reads all changes from `after_revision` on, in steps; returns the number of checked releases, in total and for the largest
   // step.
   struct Cost {
     std::size_t received = 0, chunks = 0, scanned = 0, max_scanned = 0;
   };
-  Cost follow(WatchKey watch_key, std::size_t limit, const View::Filter& filter = {}) const {
+  Cost follow(WatchKey watch_key, std::size_t limit, const ConfigView::ReleaseFilter& filter = {}) const {
     Cost cost;
     while (watch_key.after_revision < view.revision()) {
       const std::vector<WatchKey> entry{watch_key};
@@ -218,7 +218,7 @@ class Costs : public testing::Test {
     return cost;
   }
 
-  View view;
+  ConfigView view;
 };
 
 TEST_F(Costs, AreProportionalToTheResultForAnOldRevision) {
@@ -270,7 +270,7 @@ TEST(View, ReturnsEachChangeOnceInParts) {
     return text;
   };
   for (int round = 0; round < 2'000; ++round) {
-    View view;
+    ConfigView view;
     std::map<std::string, ReleasePtr> model;
     const Revision latest = any(30);
     for (Revision revision = 1; revision <= latest; ++revision) {
@@ -320,15 +320,15 @@ TEST(View, ReturnsEachChangeOnceInParts) {
 }
 
 TEST(View, ListsPublishedConfigsInPagesByKey) {
-  View view;
-  load(view, {make_release("p/c", 1), make_release("p/a", 2), make_release("p/b", 3, "", true), make_release("p/d", 4), make_release("q", 5)},
+  ConfigView view;
+  load_view(view, {make_release("p/c", 1), make_release("p/a", 2), make_release("p/b", 3, "", true), make_release("p/d", 4), make_release("q", 5)},
        5);
-  EXPECT_THAT(format_releases(view.list("p/", "", 10)), ElementsAre("p/a@2", "p/c@1", "p/d@4"));
-  EXPECT_THAT(format_releases(view.list("p/", "", 2)), ElementsAre("p/a@2", "p/c@1"));
-  EXPECT_THAT(format_releases(view.list("p/", "p/c", 2)), ElementsAre("p/d@4"));
-  EXPECT_THAT(format_releases(view.list("p/", "a", 1)), ElementsAre("p/a@2"));
-  EXPECT_THAT(format_releases(view.list("", "p/d", 9)), ElementsAre("q@5"));
-  EXPECT_THAT(format_releases(view.list("zz", "", 9)), IsEmpty());
+  EXPECT_THAT(format_releases(view.list_by_prefix("p/", "", 10)), ElementsAre("p/a@2", "p/c@1", "p/d@4"));
+  EXPECT_THAT(format_releases(view.list_by_prefix("p/", "", 2)), ElementsAre("p/a@2", "p/c@1"));
+  EXPECT_THAT(format_releases(view.list_by_prefix("p/", "p/c", 2)), ElementsAre("p/d@4"));
+  EXPECT_THAT(format_releases(view.list_by_prefix("p/", "a", 1)), ElementsAre("p/a@2"));
+  EXPECT_THAT(format_releases(view.list_by_prefix("", "p/d", 9)), ElementsAre("q@5"));
+  EXPECT_THAT(format_releases(view.list_by_prefix("zz", "", 9)), IsEmpty());
 }
 
 }  // namespace

@@ -43,21 +43,21 @@ struct PackedDetails {
 };
 
 bool has_details(const ReleaseInfo& info) {
-  return info.change_request != 0 || !info.draft_author.empty() || !info.warnings.empty() || !info.emergency_reason.empty() ||
-         !info.source.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
+  return info.change_request_id != 0 || !info.draft_author.empty() || !info.warnings_json.empty() || !info.emergency_reason.empty() ||
+         !info.source_json.empty() || !info.declared_type.empty() || !info.encrypted_data_key.empty();
 }
 
 std::string pack_details(const ReleaseInfo& info) {
   if (!has_details(info)) return "";
-  const PackedDetails head{info.change_request,
+  const PackedDetails head{info.change_request_id,
                            info.draft_author.size(),
-                           info.warnings.size(),
+                           info.warnings_json.size(),
                            info.emergency_reason.size(),
-                           info.source.size(),
+                           info.source_json.size(),
                            static_cast<std::uint32_t>(info.declared_type.size()),
                            static_cast<std::uint32_t>(info.encrypted_data_key.size())};
-  return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings +
-         info.emergency_reason + info.source + info.declared_type + info.encrypted_data_key;
+  return std::string(reinterpret_cast<const char*>(&head), sizeof head) + info.draft_author + info.warnings_json +
+         info.emergency_reason + info.source_json + info.declared_type + info.encrypted_data_key;
 }
 
 // A release that is not shown as it was published, such as a masked one, has no checksums or its own entity tag.
@@ -71,7 +71,7 @@ bool can_be_packed(const Release& release) {
 // Whether the content is stored in the block. A secret is neither compressed nor compared with other contents.
 bool is_small(const Release& release) {
   return release.secret ? release.content.size() <= kMaxPackedSecretBytes
-                        : release.content.size() < SharedContent::kMinBytes;
+                        : release.content.size() < SharedContent::kMinBytesToShare;
 }
 
 }  // namespace
@@ -81,8 +81,8 @@ PackedRelease::PackedRelease(const Release& release, Storage storage)
       deleted_(release.deleted),
       secret_(release.secret),
       is_from_apollo_(release.declared_type == kApolloDeclaredType),
-      is_gray_(release.gray_releases != nullptr),
-      has_details_(has_details(release)),
+      has_gray_releases_(release.gray_releases != nullptr),
+      has_optional_fields_(has_details(release)),
       revision_(release.revision),
       storage_(std::move(storage)) {}
 
@@ -92,13 +92,13 @@ void intrusive_ptr_release(const PackedRelease* packed) noexcept {
   ::operator delete(const_cast<PackedRelease*>(packed));
 }
 
-PackedReleasePtr PackedRelease::make(const Release& release, Storage storage, std::span<const std::string_view> texts) {
+PackedReleasePtr PackedRelease::make(const Release& release, Storage storage, std::span<const std::string_view> trailing_fields) {
   std::size_t size = 0;
-  for (const std::string_view text : texts)
+  for (const std::string_view text : trailing_fields)
     size += text.size();
   auto* const packed = new (::operator new(sizeof(PackedRelease) + size)) PackedRelease(release, std::move(storage));
   char* pos = reinterpret_cast<char*>(packed + 1);
-  for (const std::string_view text : texts)
+  for (const std::string_view text : trailing_fields)
     pos = std::ranges::copy(text, pos).out;
   return PackedReleasePtr(packed);
 }
@@ -113,19 +113,19 @@ PackedReleasePtr PackedRelease::pack_inline(const Release& release, std::optiona
   const std::string sha256 = release.content.size() > kMaxRehashedBytes ? from_hex(release.sha256) : "";
   const std::string from = release.rolled_back_from ? std::to_string(*release.rolled_back_from) : "";
   const std::string details = pack_details(release);
-  const std::array<std::string_view, 8> texts{release.address_text, content, release.author, release.comment, from, md5,
+  const std::array<std::string_view, 8> trailing_fields{release.address_text, content, release.author, release.comment, from, md5,
                                               sha256,           details};
   const InlineHeader header{.number = release.number,
-                    .time = release.time,
+                    .time = release.published_at,
                     .created_revision = release.create_revision,
-                    .flags = release.flags,
+                    .flags = release.consul_flags,
                     .content_size = static_cast<std::uint16_t>(content.size()),
                     .author_size = static_cast<std::uint16_t>(release.author.size()),
                     .comment_size = static_cast<std::uint16_t>(release.comment.size()),
                     .rolled_back_from_size = static_cast<std::uint8_t>(from.size()),
                     .format = static_cast<std::uint8_t>(release.format)};
-  return shared ? make(release, std::make_unique<ExternalContent>(header, *std::move(shared)), texts)
-                : make(release, header, texts);
+  return shared ? make(release, std::make_unique<ExternalContent>(header, *std::move(shared)), trailing_fields)
+                : make(release, header, trailing_fields);
 }
 
 PackedReleasePtr PackedRelease::pack(const ReleasePtr& release, std::string_view zstd_frame) {
@@ -177,8 +177,8 @@ bool PackedRelease::is_revealed() const {
   return wrapped != nullptr && (*wrapped)->is_revealed;
 }
 
-const GrayReleases* PackedRelease::gray() const {
-  return is_gray_ ? std::get<ReleasePtr>(storage_)->gray_releases.get() : nullptr;
+const GrayReleases* PackedRelease::gray_releases() const {
+  return has_gray_releases_ ? std::get<ReleasePtr>(storage_)->gray_releases.get() : nullptr;
 }
 
 ReleasePtr PackedRelease::unpack() const {
@@ -208,15 +208,15 @@ void PackedRelease::unpack_into(Release& release) const {
   const auto next = [&pos](std::size_t size) { return std::string_view(std::exchange(pos, pos + size), size); };
 
   release.address_text = next(address_size_);
-  release.address = ConfigAddress::from_parts(split_address(release.address_text));
+  release.address = ConfigAddress::from_parts(split_config_address(release.address_text));
   release.revision = revision_;
   release.number = header.number;
   release.deleted = deleted_;
   release.format = static_cast<Format>(header.format);
   release.secret = secret_;
   release.content = next(header.content_size);
-  if (external_content() != nullptr) release.content = external_content()->content.text();
-  release.size = release.content.size();
+  if (external_content() != nullptr) release.content = external_content()->content.to_string();
+  release.size_bytes = release.content.size();
   release.author = next(header.author_size);
   release.comment = next(header.comment_size);
   if (const std::string_view from = next(header.rolled_back_from_size); !from.empty())
@@ -224,23 +224,23 @@ void PackedRelease::unpack_into(Release& release) const {
   if (!deleted_) {
     release.md5 = to_hex(next(kMd5Size));
     release.sha256 =
-        release.size > kMaxRehashedBytes ? to_hex(next(kSha256Size)) : sha256_hex(release.content.unchecked_bytes());
+        release.size_bytes > kMaxRehashedBytes ? to_hex(next(kSha256Size)) : sha256_hex(release.content.unchecked_bytes());
   }
-  if (has_details_) {
+  if (has_optional_fields_) {
     PackedDetails head{};
     std::memcpy(&head, std::exchange(pos, pos + sizeof head), sizeof head);
-    release.change_request = head.change_request;
+    release.change_request_id = head.change_request;
     release.draft_author = next(head.draft_author_size);
-    release.warnings = next(head.warnings_size);
+    release.warnings_json = next(head.warnings_size);
     release.emergency_reason = next(head.emergency_size);
-    release.source = next(head.source_size);
+    release.source_json = next(head.source_size);
     release.declared_type = next(head.declared_type_size);
     release.encrypted_data_key = next(head.data_key_size);
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), revision_);
-  release.time = header.time;
+  release.published_at = header.time;
   release.create_revision = header.created_revision;
-  release.flags = header.flags;
+  release.consul_flags = header.flags;
 }
 
 std::size_t PackedRelease::unpacked_size() const {

@@ -42,12 +42,12 @@ class PackedRelease {
   Format format() const;
   Revision created_revision() const;
   std::uint64_t content_size() const;
-  bool has_encrypted_values() const;  // Release::with_values
+  bool has_encrypted_values() const;  // Release::with_column_values
   bool is_revealed() const;
   // Null: all instances get this release.
-  const GrayReleases* gray() const;
+  const GrayReleases* gray_releases() const;
   // The revision of the latest change of the release or of its gray releases.
-  Revision last_change_revision() const { return is_gray_ ? gray()->last_change_revision() : revision_; }
+  Revision last_change_revision() const { return has_gray_releases_ ? gray_releases()->last_change_revision() : revision_; }
 
   // Callers on all threads share one copy of a larger content, as long as any of them holds it.
   ReleasePtr unpack() const;
@@ -75,7 +75,7 @@ class PackedRelease {
 
   PackedRelease(const Release& release, Storage storage);
   ~PackedRelease() = default;
-  static PackedReleasePtr make(const Release& release, Storage storage, std::span<const std::string_view> texts);
+  static PackedReleasePtr make(const Release& release, Storage storage, std::span<const std::string_view> trailing_fields);
   static PackedReleasePtr wrap_unpacked(const ReleasePtr& release);
   static PackedReleasePtr pack_inline(const Release& release, std::optional<SharedContent> shared = {});
   const InlineHeader* inline_header() const;  // null if it is stored as a Release
@@ -93,8 +93,8 @@ class PackedRelease {
   mutable std::atomic<std::uint32_t> ref_count_ = 0;
   std::uint16_t address_size_;
   bool deleted_ : 1, secret_ : 1, is_from_apollo_ : 1;
-  bool is_gray_ : 1;      // it has gray releases
-  bool has_details_ : 1;  // it has members that most releases lack: their texts follow the others
+  bool has_gray_releases_ : 1;      // it has gray releases
+  bool has_optional_fields_ : 1;  // it has members that most releases lack: their texts follow the others
   Revision revision_;
   Storage storage_;
 };
@@ -103,7 +103,7 @@ std::vector<PackedReleasePtr> pack(std::span<const ConfigEvent> events);
 
 // The revision with which `instance` gets the release.
 inline Revision effective_revision(const PackedRelease& release, const InstanceIdentity& instance) {
-  const GrayReleases* const gray = release.gray();
+  const GrayReleases* const gray = release.gray_releases();
   return gray == nullptr ? release.revision() : gray->select_revision(release.revision(), instance);
 }
 

@@ -20,14 +20,14 @@ Release published(std::string content) {
   release.format = Format::yaml;
   release.secret = true;
   release.content = std::move(content);
-  release.size = release.content.size();
+  release.size_bytes = release.content.size();
   release.etag = "\"77\"";
   release.author = "wang";
   release.comment = "a comment";
-  release.time = Timestamp(std::chrono::milliseconds(1'798'078'230'561));
+  release.published_at = Timestamp(std::chrono::milliseconds(1'798'078'230'561));
   release.rolled_back_from = 3;
   release.create_revision = 5;
-  release.flags = 42;
+  release.consul_flags = 42;
   release.md5 = md5_hex(release.content.unchecked_bytes());
   release.sha256 = sha256_hex(release.content.unchecked_bytes());
   return release;
@@ -39,7 +39,7 @@ void expect_equal(const Release& a, const Release& b) {
   EXPECT_EQ(a.content.unchecked_bytes(), b.content.unchecked_bytes());
   EXPECT_EQ(a.etag, b.etag);
   EXPECT_EQ(a.create_revision, b.create_revision);
-  EXPECT_EQ(a.flags, b.flags);
+  EXPECT_EQ(a.consul_flags, b.consul_flags);
   EXPECT_EQ(a.revealed_copy, b.revealed_copy);
   EXPECT_EQ(a.is_revealed, b.is_revealed);
 }
@@ -116,8 +116,8 @@ TEST(PackedRelease, RoundTripsASecretOfAnySize) {
 TEST(PackedRelease, KeepsHowItWasPublished) {
   Release release = published(std::string(600, 'x'));
   release.draft_author = "li";
-  release.warnings = R"([{"code":"octal","line":1,"column":7}])";
-  release.change_request = 9;
+  release.warnings_json = R"([{"code":"octal","line":1,"column":7}])";
+  release.change_request_id = 9;
   release.emergency_reason = "the shop is down";
   expect_equal(*PackedRelease::pack(Release(release))->unpack(), release);
 }

@@ -23,22 +23,22 @@ class ShardLoader {
   using Releases = std::vector<PackedReleasePtr>;  // in order of key
   using LoadCallback = std::function<Result<Releases>(std::size_t shard)>;
 
-  // A part has the keys from its entry of `shard_starts` up to the next one; the first entry is "". `config_count`: the number
-  // of releases that are no tombstones. `load` is called once for each part, on any thread, and then destroyed.
-  ShardLoader(std::vector<std::string> shard_starts, std::size_t config_count, LoadCallback load);
+  // A part has the keys from its entry of `shard_start_addresses` up to the next one; the first entry is "". `config_count`: the number
+  // of releases that are no tombstones. `load_shard` is called once for each part, on any thread, and then destroyed.
+  ShardLoader(std::vector<std::string> shard_start_addresses, std::size_t config_count, LoadCallback load_shard);
 
   // Call it once. The threads end with the last part, or with this object.
-  void load_in_background(unsigned threads);
+  void load_in_background(unsigned thread_count);
 
-  std::size_t shard_count() const { return shard_starts_.size(); }
+  std::size_t shard_count() const { return shard_start_addresses_.size(); }
   std::size_t config_count() const { return config_count_; }
-  const std::string& shard_start(std::size_t shard) const { return shard_starts_[shard]; }
-  std::size_t shard_index(std::string_view address) const;
+  const std::string& shard_start_address(std::size_t shard_index) const { return shard_start_addresses_[shard_index]; }
+  std::size_t find_shard_index(std::string_view address) const;
 
-  bool is_loaded(std::size_t shard) const { return shards_[shard].is_loaded; }
+  bool is_loaded(std::size_t shard_index) const { return shards_[shard_index].is_loaded; }
   // Blocks until it is loaded.
-  const Result<Releases>& get(std::size_t shard);
-  Result<Releases> get_all();
+  const Result<Releases>& get_or_load(std::size_t shard_index);
+  Result<Releases> load_all();
 
  private:
   struct Shard {
@@ -47,11 +47,11 @@ class ShardLoader {
     Result<Releases> releases;
   };
 
-  const std::vector<std::string> shard_starts_;
+  const std::vector<std::string> shard_start_addresses_;
   const std::size_t config_count_;
-  LoadCallback load_;
+  LoadCallback load_shard_;
   std::vector<Shard> shards_;
-  std::atomic<std::size_t> next_{0}, loaded_{0};
+  std::atomic<std::size_t> next_shard_{0}, loaded_count_{0};
   std::vector<std::jthread> threads_;  // last, so that they end first
 };
 

@@ -31,7 +31,7 @@ class ViewOnDemand : public testing::Test {
         return ShardLoader::Releases{PackedRelease::pack(make_release(name(shard, 0), 2 * shard + 1, "x", shard == 2)),
                                       PackedRelease::pack(make_release(name(shard, 1), 2 * shard + 2, "x", shard == 2))};
       });
-  View view_;
+  ConfigView view_;
 };
 
 TEST_F(ViewOnDemand, LoadsOnlyThePartOfAKey) {
@@ -43,39 +43,39 @@ TEST_F(ViewOnDemand, LoadsOnlyThePartOfAKey) {
 
 TEST_F(ViewOnDemand, ListsWithoutSkippingAPartThatIsNotLoaded) {
   view_.find_packed(name(4, 0));
-  EXPECT_THAT(format_releases(view_.list("dev/", name(1, 0), 2)), ElementsAre(name(1, 1) + "@4", name(3, 0) + "@7"));
+  EXPECT_THAT(format_releases(view_.list_by_prefix("dev/", name(1, 0), 2)), ElementsAre(name(1, 1) + "@4", name(3, 0) + "@7"));
   EXPECT_FALSE(loaded_.contains(0));
   EXPECT_EQ(view_.lower_bound_address("dev/"), name(0, 0));
 }
 
 TEST_F(ViewOnDemand, LoadsNothingForAWatcherThatIsCurrent) {
-  EXPECT_THAT(changes(view_, {watch_prefix("dev/", 10)}), IsEmpty());
+  EXPECT_THAT(format_changes(view_, {watch_prefix("dev/", 10)}), IsEmpty());
   EXPECT_THAT(loaded_, IsEmpty());
   EXPECT_FALSE(view_.is_cheap_to_scan(std::vector{watch_prefix("dev/", 8)}));
-  EXPECT_THAT(changes(view_, {watch_prefix("dev/", 8)}), ElementsAre(name(4, 0) + "@9", name(4, 1) + "@10"));
+  EXPECT_THAT(format_changes(view_, {watch_prefix("dev/", 8)}), ElementsAre(name(4, 0) + "@9", name(4, 1) + "@10"));
 }
 
 TEST_F(ViewOnDemand, KeepsLaterChangesWhenItTakesTheRest) {
-  update(view_, {make_event(name(0, 0), 11), make_deletion(name(1, 0), 12), make_event(name(4, 7), 13)});
+  apply_events(view_, {make_event(name(0, 0), 11), make_deletion(name(1, 0), 12), make_event(name(4, 7), 13)});
   view_.remove_tombstone(name(2, 0), 5);
   EXPECT_TRUE(view_.is_loading());
-  ASSERT_TRUE(parts_->get_all());
+  ASSERT_TRUE(parts_->load_all());
   while (view_.try_merge_next_shard()) {
   }
   EXPECT_FALSE(view_.is_loading());
   EXPECT_EQ(view_.find(name(0, 0))->revision, 11u);
   EXPECT_EQ(view_.find_packed(name(2, 0)), nullptr);
   EXPECT_EQ(view_.config_count(), 8u);
-  EXPECT_EQ(view_.list("", "", 100).size(), 8u);
+  EXPECT_EQ(view_.list_by_prefix("", "", 100).size(), 8u);
   EXPECT_EQ(view_.content_bytes(), 8u);
 }
 
 TEST_F(ViewOnDemand, NeverTakesADamagedPartForAnEmptyOne) {
   corrupt_.insert(1);
-  update(view_, {make_event(name(1, 0), 11)});
+  apply_events(view_, {make_event(name(1, 0), 11)});
   EXPECT_THROW(view_.find(name(1, 0)), std::runtime_error);
-  EXPECT_THROW(view_.list("dev/", "", 100), std::runtime_error);
-  EXPECT_THROW(changes(view_, {watch_prefix("dev/")}), std::runtime_error);
+  EXPECT_THROW(view_.list_by_prefix("dev/", "", 100), std::runtime_error);
+  EXPECT_THROW(format_changes(view_, {watch_prefix("dev/")}), std::runtime_error);
   EXPECT_NE(view_.find(name(3, 0)), nullptr);
 }
 

@@ -37,7 +37,7 @@ class InternTable {
 SharedContent SharedContent::intern(const ReleasePtr& release, std::string_view zstd_frame) {
   static InternTable table;
   const std::string& content = release->content.unchecked_bytes();
-  const bool is_large = content.size() > kMaxCompressedBytes;
+  const bool is_large = content.size() > kMaxBytesToCompress;
   std::shared_ptr<const std::string> bytes = table.find(release->sha256);
   // The bytes are compared: a wrong checksum must not give one config the content of another.
   const bool is_equal =
@@ -53,8 +53,8 @@ SharedContent SharedContent::intern(const ReleasePtr& release, std::string_view 
   return {std::move(bytes), content.size()};
 }
 
-std::string SharedContent::text() const {
-  return size_ > kMaxCompressedBytes ? *bytes_ : zstd_decompress(*bytes_, size_).value();
+std::string SharedContent::to_string() const {
+  return size_ > kMaxBytesToCompress ? *bytes_ : zstd_decompress(*bytes_, size_).value();
 }
 
 }  // namespace cc::view

@@ -14,9 +14,9 @@ namespace cc::view {
 class SharedContent {
  public:
   // Smaller contents are not worth it.
-  static constexpr std::size_t kMinBytes = 1000;
+  static constexpr std::size_t kMinBytesToShare = 1000;
   // An I/O thread decompresses so much in the time of a small request.
-  static constexpr std::size_t kMaxCompressedBytes = 16u << 10;
+  static constexpr std::size_t kMaxBytesToCompress = 16u << 10;
 
   // Finds an equal content by its checksum. Otherwise compresses this one, or refers to `release` if it is larger.
   // `zstd_frame`: the result of zstd_compress() for the content, or empty.
@@ -24,7 +24,7 @@ class SharedContent {
 
   std::size_t size() const { return size_; }
   bool refers_to(const Release& release) const { return bytes_.get() == &release.content.unchecked_bytes(); }
-  std::string text() const;
+  std::string to_string() const;
 
  private:
   SharedContent(std::shared_ptr<const std::string> bytes, std::size_t size) : bytes_(std::move(bytes)), size_(size) {}

@@ -44,18 +44,18 @@ class WatchKeyMatcher {
     // Ordered maps: clients cannot choose names that make them slow.
     std::map<std::string_view, Revision> prefixes;
     for (const WatchKey& entry : watch_keys) {
-      const auto pos = (entry.is_prefix ? prefixes : addresses_).try_emplace(entry.address, entry.after_revision).first;
+      const auto pos = (entry.is_prefix ? prefixes : revision_by_address_).try_emplace(entry.address, entry.after_revision).first;
       pos->second = std::min(pos->second, entry.after_revision);
       min_revision_ = std::min(min_revision_, entry.after_revision);
     }
     prefixes_.reserve(prefixes.size());
-    std::size_t parent = kNone;
+    std::size_t parent = kNoParent;
     for (const auto& [text, after] : prefixes) {
-      while (parent != kNone && !text.starts_with(prefixes_[parent].text))
-        parent = prefixes_[parent].parent;
+      while (parent != kNoParent && !text.starts_with(prefixes_[parent].text))
+        parent = prefixes_[parent].parent_index;
       // The shorter prefix includes everything that is newer than its own revision.
-      const Revision min_after = parent == kNone ? after : std::min(after, prefixes_[parent].after);
-      prefixes_.push_back({.text = text, .after = min_after, .parent = parent});
+      const Revision min_after = parent == kNoParent ? after : std::min(after, prefixes_[parent].after_revision);
+      prefixes_.push_back({.text = text, .after_revision = min_after, .parent_index = parent});
       parent = prefixes_.size() - 1;
     }
   }
@@ -65,23 +65,23 @@ class WatchKeyMatcher {
   // `revision`: with which the watcher gets it.
   bool matches(const PackedRelease& release, Revision revision) const {
     const std::string_view address = release.address();
-    if (const auto pos = addresses_.find(address); pos != addresses_.end() && revision > pos->second) return true;
+    if (const auto pos = revision_by_address_.find(address); pos != revision_by_address_.end() && revision > pos->second) return true;
     // In order of text, the last prefix before the key is the longest prefix of the key, or is inside of it.
     auto pos = static_cast<std::size_t>(std::ranges::upper_bound(prefixes_, address, {}, &Prefix::text) - prefixes_.begin());
-    for (pos = pos == 0 ? kNone : pos - 1; pos != kNone; pos = prefixes_[pos].parent) {
-      if (address.starts_with(prefixes_[pos].text)) return revision > prefixes_[pos].after;
+    for (pos = pos == 0 ? kNoParent : pos - 1; pos != kNoParent; pos = prefixes_[pos].parent_index) {
+      if (address.starts_with(prefixes_[pos].text)) return revision > prefixes_[pos].after_revision;
     }
     return false;
   }
 
  private:
-  static constexpr std::size_t kNone = std::size_t(-1);
+  static constexpr std::size_t kNoParent = std::size_t(-1);
   struct Prefix {
     std::string_view text;
-    Revision after;
-    std::size_t parent;  // the longest prefix of this one, or kNone
+    Revision after_revision;
+    std::size_t parent_index;  // the longest prefix of this one, or kNoParent
   };
-  std::map<std::string_view, Revision> addresses_;
+  std::map<std::string_view, Revision> revision_by_address_;
   std::vector<Prefix> prefixes_;  // in order of text
   Revision min_revision_ = std::numeric_limits<Revision>::max();
 };
@@ -93,7 +93,7 @@ class WatchKeyScanner {
       : releases_(releases), watch_keys_(watch_keys), instance_(instance), cursor_(releases.end()) {}
 
   // Checks the next release, and adds it if it matches; false at the end.
-  bool step(const View::Filter& filter, ReleaseMatches& found) {
+  bool scan_next(const ConfigView::ReleaseFilter& filter, ReleaseMatches& matches) {
     if (index_ == watch_keys_.size()) return false;
     const WatchKey& watch_key = watch_keys_[index_];
     const PackedRelease* release = watch_key.is_prefix ? next_with_prefix(watch_key.address) : find(watch_key.address);
@@ -104,7 +104,7 @@ class WatchKeyScanner {
     if (release == nullptr) return true;
     const Revision revision = effective_revision(*release, instance_);
     if (revision > watch_key.after_revision && (!filter || filter(*release)))
-      found.push_back({.revision = revision, .release = release});
+      matches.push_back({.revision = revision, .release = release});
     return true;
   }
 

@@ -18,32 +18,32 @@ namespace {
 using testing::ElementsAre;
 
 TEST(Watching, WakesOnceAndOnlyForItsKey) {
-  View view;
-  load(view, {make_release("a", 1)}, 1);
+  ConfigView view;
+  load_view(view, {make_release("a", 1)}, 1);
   CountingWaiter entry;
   entry.wait(view, {watch_address("a", 1)});
   EXPECT_TRUE(entry.waiter.is_waiting());
   EXPECT_EQ(view.waiter_count(), 1u);
-  update(view, {make_event("b", 2), make_event("ab", 2)});
+  apply_events(view, {make_event("b", 2), make_event("ab", 2)});
   EXPECT_EQ(entry.wake_count, 0);
-  update(view, {make_event("a", 3)});
+  apply_events(view, {make_event("a", 3)});
   EXPECT_EQ(entry.wake_count, 1);
   EXPECT_FALSE(entry.waiter.is_waiting());
   EXPECT_EQ(view.waiter_count(), 0u);
-  update(view, {make_event("a", 4)});
+  apply_events(view, {make_event("a", 4)});
   EXPECT_EQ(entry.wake_count, 1);
 }
 
 TEST(Watching, CanWaitForAConfigThatDoesNotExist) {
-  View view;
+  ConfigView view;
   CountingWaiter entry;
   entry.wait(view, {watch_address("later")});
-  update(view, {make_event("later", 1)});
+  apply_events(view, {make_event("later", 1)});
   EXPECT_EQ(entry.wake_count, 1);
 }
 
 TEST(Watching, WakesForEachPrefixOfTheKey) {
-  View view;
+  ConfigView view;
   std::deque<CountingWaiter> waiters(6);
   waiters[0].wait(view, {watch_prefix("")});
   waiters[1].wait(view, {watch_prefix("prod/")});
@@ -51,7 +51,7 @@ TEST(Watching, WakesForEachPrefixOfTheKey) {
   waiters[3].wait(view, {watch_prefix("prod/shop/default/a.yaml")});
   waiters[4].wait(view, {watch_prefix("prod/shop/default/a.yaml2")});
   waiters[5].wait(view, {watch_prefix("prod/shap/")});
-  update(view, {make_event("prod/shop/default/a.yaml", 1)});
+  apply_events(view, {make_event("prod/shop/default/a.yaml", 1)});
   std::vector<int> woken;
   for (const CountingWaiter& entry : waiters)
     woken.push_back(entry.wake_count);
@@ -60,7 +60,7 @@ TEST(Watching, WakesForEachPrefixOfTheKey) {
 }
 
 TEST(Watching, UpdatesTheMapBeforeWaking) {
-  View view;
+  ConfigView view;
   Waiter waiter;
   std::string seen;
   const std::vector<WatchKey> watch_keys{watch_address("a")};
@@ -73,7 +73,7 @@ TEST(Watching, UpdatesTheMapBeforeWaking) {
 }
 
 TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
-  View view;
+  ConfigView view;
   CountingWaiter entry;
   entry.wait(view, {watch_address("a"), watch_address("b"), watch_address("a"), watch_prefix("a"), watch_prefix("")});
   const std::vector<ConfigEvent> events{make_event("a", 1), make_event("b", 1), make_event("a", 2)};
@@ -81,41 +81,41 @@ TEST(Watching, WakesAWaiterOfSeveralInterestsOnce) {
   EXPECT_EQ(entry.wake_count, 1);
   EXPECT_EQ(view.waiter_count(), 0u);
   entry.wait(view, {watch_address("a", 2)});
-  update(view, {make_event("b", 3)});
+  apply_events(view, {make_event("b", 3)});
   EXPECT_EQ(entry.wake_count, 1);
-  update(view, {make_event("a", 4)});
+  apply_events(view, {make_event("a", 4)});
   EXPECT_EQ(entry.wake_count, 2);
 }
 
 TEST(Watching, KeepsAClientWaitingThatIsAheadOfTheNode) {
-  View view;
+  ConfigView view;
   CountingWaiter entry;
   entry.wait(view, {watch_address("a", 10)});
-  update(view, {make_event("a", 9)});
+  apply_events(view, {make_event("a", 9)});
   EXPECT_EQ(entry.wake_count, 0);
   EXPECT_TRUE(entry.waiter.is_waiting());
-  update(view, {make_event("a", 11)});
+  apply_events(view, {make_event("a", 11)});
   EXPECT_EQ(entry.wake_count, 1);
 }
 
 TEST(Watching, WakesNoWaiterForAnOldEvent) {
-  View view;
-  load(view, {make_release("a", 5)}, 5);
+  ConfigView view;
+  load_view(view, {make_release("a", 5)}, 5);
   CountingWaiter entry;
   entry.wait(view, {watch_address("a", 5)});
-  update(view, {make_event("a", 5), make_event("a", 3)});
+  apply_events(view, {make_event("a", 5), make_event("a", 3)});
   EXPECT_EQ(entry.wake_count, 0);
 }
 
 TEST(Watching, WakesWaitersOfNewerReleasesWhenLoadedAgain) {
-  View view;
-  load(view, {make_release("a", 1), make_release("b", 2)}, 2);
+  ConfigView view;
+  load_view(view, {make_release("a", 1), make_release("b", 2)}, 2);
   CountingWaiter a, b, below, other;
   a.wait(view, {watch_address("a", 1)});
   b.wait(view, {watch_address("b", 2)});
   below.wait(view, {watch_prefix("", 2), watch_address("a", 1)});
   other.wait(view, {watch_prefix("z", 0)});
-  load(view, {make_release("a", 7), make_release("b", 2)}, 7);
+  load_view(view, {make_release("a", 7), make_release("b", 2)}, 7);
   EXPECT_EQ(a.wake_count, 1);
   EXPECT_EQ(b.wake_count, 0);
   EXPECT_EQ(below.wake_count, 1);
@@ -124,7 +124,7 @@ TEST(Watching, WakesWaitersOfNewerReleasesWhenLoadedAgain) {
 }
 
 TEST(Watching, ForgetsADestroyedWaiter) {
-  View view;
+  ConfigView view;
   CountingWaiter stays;
   stays.wait(view, {watch_address("a")});
   {
@@ -134,22 +134,22 @@ TEST(Watching, ForgetsADestroyedWaiter) {
     EXPECT_EQ(view.waiter_count(), 3u);
   }
   EXPECT_EQ(view.waiter_count(), 1u);
-  update(view, {make_event("a", 1)});
+  apply_events(view, {make_event("a", 1)});
   EXPECT_EQ(stays.wake_count, 1);
 }
 
 TEST(Watching, LetsAWaiterOutliveTheView) {
   CountingWaiter entry;
   {
-    View view;
+    ConfigView view;
     entry.wait(view, {watch_address("a"), watch_prefix("b")});
   }
   EXPECT_FALSE(entry.waiter.is_waiting());
 }
 
 TEST(Waiting, ForARevisionEndsWhenItIsReached) {
-  View view;
-  load(view, {}, 3);
+  ConfigView view;
+  load_view(view, {}, 3);
   CountingWaiter fourth, sixth, again;
   const auto wait_for = [&](CountingWaiter& entry, Revision revision) {
     view.wait_for_revision(entry.waiter, revision, [&entry] { ++entry.wake_count; });
@@ -162,19 +162,19 @@ TEST(Waiting, ForARevisionEndsWhenItIsReached) {
   EXPECT_EQ(fourth.wake_count, 1);
   EXPECT_FALSE(fourth.waiter.is_waiting());
   EXPECT_EQ(sixth.wake_count, 0);
-  update(view, {make_event("a", 7)});
+  apply_events(view, {make_event("a", 7)});
   EXPECT_EQ(sixth.wake_count, 1);
   EXPECT_EQ(again.wake_count, 1);
   EXPECT_EQ(fourth.wake_count, 1);
   EXPECT_EQ(view.waiter_count(), 0u);
   wait_for(fourth, 9);
-  load(view, {}, 9);
+  load_view(view, {}, 9);
   EXPECT_EQ(fourth.wake_count, 2);
 }
 
 TEST(WaitingDeathTest, StopsTheProgramIfAWaiterWaitsTwiceOrForThePast) {
-  View view;
-  load(view, {}, 3);
+  ConfigView view;
+  load_view(view, {}, 3);
   CountingWaiter entry;
   EXPECT_DEATH(view.wait_for_revision(entry.waiter, 3, [] {}), "revision_ < revision");
   entry.wait(view, {watch_address("a")});
@@ -182,7 +182,7 @@ TEST(WaitingDeathTest, StopsTheProgramIfAWaiterWaitsTwiceOrForThePast) {
 }
 
 TEST(ViewDeathTest, StopsTheProgramIfAnotherThreadUsesIt) {
-  View view;
+  ConfigView view;
   view.set_owner_thread(std::this_thread::get_id());
   const auto read_on_another_thread = [&] { std::thread([&] { view.find("a"); }).join(); };
   EXPECT_EQ(view.find("a"), nullptr);
@@ -194,7 +194,7 @@ TEST(ViewDeathTest, StopsTheProgramIfAnotherThreadUsesIt) {
 TEST(Waiting, ForARevisionEndsWithItsWaiter) {
   CountingWaiter outlives;
   {
-    View view;
+    ConfigView view;
     {
       CountingWaiter goes;
       view.wait_for_revision(goes.waiter, 2, [&goes] { ++goes.wake_count; });
@@ -207,7 +207,7 @@ TEST(Waiting, ForARevisionEndsWithItsWaiter) {
 }
 
 TEST(Watching, HandlesThousandsOfWaitersOnOneKeyAndOfInterestsOfOneWaiter) {
-  View view;
+  ConfigView view;
   std::deque<CountingWaiter> crowd(15'000);
   for (CountingWaiter& entry : crowd)
     entry.wait(view, {watch_address("hot")});
@@ -222,10 +222,10 @@ TEST(Watching, HandlesThousandsOfWaitersOnOneKeyAndOfInterestsOfOneWaiter) {
   // Half of the waiters are removed, in the worst order for a list that is searched.
   for (std::size_t i = 0; i < crowd.size(); i += 2)
     view.remove_waiter(crowd[i].waiter);
-  update(view, {make_event("hot", 1)});
+  apply_events(view, {make_event("hot", 1)});
   EXPECT_EQ(std::ranges::count(crowd, 1, &CountingWaiter::wake_count), 7'500);
   EXPECT_EQ(broad.wake_count, 0);
-  update(view, {make_event("prefix/4999/x", 2)});
+  apply_events(view, {make_event("prefix/4999/x", 2)});
   EXPECT_EQ(broad.wake_count, 1);
   EXPECT_EQ(view.waiter_count(), 0u);
 }
@@ -240,7 +240,7 @@ TEST(Watching, AgreesWithASimpleModel) {
       text += "ab/"[any(3)];
     return text;
   };
-  View view;
+  ConfigView view;
   std::map<std::string, ReleasePtr> model;
   Revision revision = 0;
   struct Waiting {
@@ -305,8 +305,8 @@ ConfigEvent with_gray(std::string address, Revision revision, Revision since, st
 }
 
 TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
-  View view;
-  update(view, {make_event("dev/a", 1)});
+  ConfigView view;
+  apply_events(view, {make_event("dev/a", 1)});
   std::vector<InstanceIdentity> instances;
   for (int i = 0; i < 1000; ++i)
     instances.push_back(make_instance_identity("shop-" + std::to_string(i), "", ""));
@@ -314,7 +314,7 @@ TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
   const std::vector<WatchKey> watch_keys{watch_address("dev/a", 1)};
   for (std::size_t i = 0; i < waiting.size(); ++i)
     view.wait_for_change(waiting[i].waiter, watch_keys, [&entry = waiting[i]] { ++entry.wake_count; }, instances[i]);
-  update(view, {with_gray("dev/a", 1, 2, 10)});
+  apply_events(view, {with_gray("dev/a", 1, 2, 10)});
   int woken = 0;
   for (std::size_t i = 0; i < waiting.size(); ++i) {
     woken += waiting[i].wake_count;
@@ -326,7 +326,7 @@ TEST(GrayReleasesInView, WakeOnlyTheirInstances) {
 
 // A watcher misses no change, whether it reads the changes in several steps or at once.
 TEST(GrayReleasesInView, ReturnTheSameChangesInParts) {
-  View view;
+  ConfigView view;
   std::vector<ReleasePtr> releases;
   for (Revision revision = 1; revision <= 60; ++revision) {
     const std::string name = fmt::format("dev/{:03}", revision * 37 % 100);
@@ -334,7 +334,7 @@ TEST(GrayReleasesInView, ReturnTheSameChangesInParts) {
                                          : make_release(name, revision));
   }
   std::ranges::sort(releases, {}, &Release::address_text);
-  load(view, releases, 200);
+  load_view(view, releases, 200);
   for (int i = 0; i < 20; ++i) {
     const InstanceIdentity instance = make_instance_identity("shop-" + std::to_string(i), "", "");
     const auto at_once = format_releases(view.find_changes(std::vector{watch_prefix("dev/", 5)}, 0, {}, instance).releases);

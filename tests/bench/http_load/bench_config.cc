@@ -55,7 +55,7 @@ BenchConfigs::~BenchConfigs() {
 }
 
 void BenchConfigs::find_missing_parents() {
-  const auto application = session_.call_optional(contract::kReadApplication, {config_options_.application});
+  const auto application = session_.call_if_found(contract::kReadApplication, {config_options_.application});
   const auto clusters = session_.list_all(contract::kListClusters, {config_options_.environment, config_options_.application});
   if (clusters && std::ranges::find(*clusters, kCluster, &Cluster::name) == clusters->end()) {
     removals_.push_back(

@@ -70,13 +70,13 @@ Result<ConfigTree> read_tree(const ImportOptions& options, const ImportTarget& t
     TRY(tree, read_directory_tree(options.source_path, options.read_options, target));
   }
   std::erase_if(tree.entries,
-                [&](const ZipEntry& entry) { return matches_any_pattern(entry.name, options.source.exclude); });
+                [&](const ZipEntry& entry) { return matches_any_pattern(entry.name, options.source.exclude_patterns); });
   TRYV(apply_format_overrides(options, tree));
   return tree;
 }
 
 ConfigTree prefix_tree(const std::string& directory, ConfigTree tree) {
-  ConfigTree out{.entries = {}, .manifest = prefix_manifest(directory, std::move(tree.manifest)), .skip_messages = {}};
+  ConfigTree out{.entries = {}, .manifest = prefix_manifest_paths(directory, std::move(tree.manifest)), .skip_messages = {}};
   for (ZipEntry& entry : tree.entries)
     out.entries.push_back({fmt::format("{}/{}", directory, entry.name), std::move(entry.content)});
   return out;
@@ -110,7 +110,7 @@ Result<std::string> compute_import_diff(Session& session, const contract::Import
     }
     TRY(const ConfigAddress address, parse_config_address(name));
     TRY(const auto before, fetch_published_config(session, address));
-    TRY(const bool was_secret, before ? before->secret : is_secret_config(session, address));
+    TRY(const bool was_secret, before ? before->is_secret : is_secret_config(session, address));
     out += make_preview_diff(name, before, after->second, was_secret || secrets.contains(name));
   }
   return out;
@@ -181,7 +181,7 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
   return session.print(outcome.json, [&] {
     std::array<std::size_t, 2> counts{};  // changed, unchanged
     const bool foreign = !options.source.product.empty();
-    Table table(foreign ? translate_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"}) : translate_headers({"CHANGE", "RELEASE", "CONFIG"}));
+    TextTable table(foreign ? translate_headers({"SOURCE", "CONFIG", "FORMAT", "CHANGE"}) : translate_headers({"CHANGE", "RELEASE", "CONFIG"}));
     for (const contract::ImportedConfig& config : outcome.published) {
       ++counts.at(config.unchanged ? 1 : 0);
       if (foreign) {
@@ -213,7 +213,7 @@ Result<> print_import_result(Session& session, ImportResult outcome, const Impor
                   changed, "would open a change request for {} config from {}; {} unchanged; nothing was changed\n",
                   "would open a change request for {} configs from {}; {} unchanged; nothing was changed\n", changed,
                   options.source_path, unchanged);
-    return render_diff(diff) + table.render() + summary;
+    return render_diff_for_terminal(diff) + table.render() + summary;
   });
 }
 
@@ -260,7 +260,7 @@ Result<> mark_pruned_configs(Session& session, const ImportOptions& options, con
   std::size_t count = 0;
   for (const contract::ConfigInfo& config : existing) {
     const std::string name = config.address.substr(options.target_scope.size() + 1);
-    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude)) continue;
+    if (files.contains(name) || is_unread(tree, name) || matches_any_pattern(name, options.source.exclude_patterns)) continue;
     // Skips hidden files, except for exported ones.
     if (!options.read_options.include_hidden && is_hidden_path(name) && tree.manifest.find(name) == nullptr) continue;
     tree.manifest.configs[name].removed = true;
@@ -317,7 +317,7 @@ Result<ChangeProposal> build_import_proposal(const ImportOptions& options, const
 
 void warn_if_not_recorded(Session& session, const Result<>& recorded) {
   if (!recorded)
-    session.notices =
+    session.notice_text =
         tr("{}: export again before you import this folder again", localize_error(recorded.error()));
 }
 
@@ -360,7 +360,7 @@ Result<> import_configs(Session& session, ImportOptions options) {
   const auto has_grays = [](const importers::SourceConfig& config) { return config.gray_releases && !config.gray_releases->empty(); };
   if ((options.as_drafts || proposes) && std::ranges::any_of(source.imported.configs, has_grays))
     session.add_notice(tr("gray releases are not imported with --draft or --change-request"));
-  if (options.as_drafts || proposes) TRYV(check_no_new_data_keys(session, options, tree));
+  if (options.as_drafts || proposes) TRYV(check_no_new_nacos_data_keys(session, options, tree));
   if (options.as_drafts) return import_as_drafts(session, options, tree, sources);
 
   const auto contents =
@@ -474,7 +474,7 @@ void add_apply_command(CLI::App& root, Session& session) {
                     "Split an import that is too large into one revision per application");
   command->add_flag("--in-parts", options->allow_split,
                     "Split an import that is too large into several requests, each with its own revision");
-  add_source_options(*command, options->source);
+  add_import_source_options(*command, options->source);
   add_no_wait_flag(*command, session);
   add_emergency_option(*command, session);
   command->get_option("--emergency")->excludes("--draft");

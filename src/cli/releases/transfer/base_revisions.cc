@@ -46,7 +46,7 @@ Result<Revision> find_published_proposal(Session& session, const std::string& ad
   TRY(const auto history, session.call(contract::kReadHistory, {.address = config, .page = {.limit = 100}}));
   for (const ReleaseInfo& release : history.items) {
     if (release.revision <= manifest_entry.revision) break;
-    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kProposedDeletion) : release.md5)) return release.revision;
+    if (manifest_entry.proposed_md5 == (release.deleted ? std::string(kProposedDeletionMarker) : release.md5)) return release.revision;
   }
   return 0;
 }
@@ -80,7 +80,7 @@ Result<> record_proposed_changes(const Path& directory, std::string_view scope, 
     TRYV(update_manifest_entry(manifest.configs[path_relative_to_scope(scope, config.address)], config, config.unchanged));
   for (const std::string& address : import_result.deleted) {
     const auto manifest_entry = manifest.configs.find(path_relative_to_scope(scope, address));
-    if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kProposedDeletion;
+    if (manifest_entry != manifest.configs.end()) manifest_entry->second.proposed_md5 = kProposedDeletionMarker;
   }
   return write_directory_manifest(directory, manifest);
 }
@@ -115,7 +115,7 @@ Result<> refresh_base_revisions(Session& session, const Path& directory) {
     TRY(const Revision published, find_published_proposal(session, address, manifest_entry));
     if (published == 0) continue;
     changed = true;
-    if (manifest_entry.proposed_md5 == kProposedDeletion) {
+    if (manifest_entry.proposed_md5 == kProposedDeletionMarker) {
       manifest.configs.erase(it);
     } else {
       manifest_entry.revision = published;

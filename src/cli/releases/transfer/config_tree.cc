@@ -267,7 +267,7 @@ std::vector<std::string> find_modified_zip_entries(std::string_view zip) {
   return edited;
 }
 
-Result<> write_tree(const std::string& destination, const ConfigTree& tree) {
+Result<> write_tree_to_destination(const std::string& destination, const ConfigTree& tree) {
   if (destination != "-" && !destination.ends_with(".zip")) return write_directory_tree(destination, tree);
   TRY(const std::string zip, build_zip(tree));
   const bool secret = std::ranges::any_of(tree.manifest.configs, [](const auto& entry) { return entry.second.secret; });

@@ -43,6 +43,6 @@ std::vector<std::string> find_modified_files(const Path& directory, const Config
 // The same for an exported zip.
 std::vector<std::string> find_modified_zip_entries(std::string_view zip);
 // Writes to a folder, to a file that ends in .zip, or as a zip to standard output ("-").
-Result<> write_tree(const std::string& destination, const ConfigTree& tree);
+Result<> write_tree_to_destination(const std::string& destination, const ConfigTree& tree);
 
 }  // namespace cc::cli

@@ -54,7 +54,7 @@ Result<ConfigTree> fetch_by_application(Session& session, const std::string& env
     TRY(ConfigTree tree, fetch_export(session, environment, name));
     for (ZipEntry& entry : tree.entries)
       combined.entries.push_back({fmt::format("{}/{}", name, entry.name), std::move(entry.content)});
-    ExportManifest manifest = prefix_manifest(name, std::move(tree.manifest));
+    ExportManifest manifest = prefix_manifest_paths(name, std::move(tree.manifest));
     if (!manifest.origin.cluster_id.empty()) combined.manifest.origin = std::move(manifest.origin);
     combined.manifest.configs.merge(manifest.configs);
   }
@@ -126,7 +126,7 @@ Result<> export_configs(Session& session, const ExportOptions& options) {
 
   TRYV(refresh_base_revisions(session, options.destination));
   if (!options.force) TRYV(check_no_local_edits(options, tree));
-  TRYV(write_tree(options.destination, tree));
+  TRYV(write_tree_to_destination(options.destination, tree));
   const std::vector<std::string> masked = masked_files(tree);
   for (const std::string& name : masked) {
     fmt::print(stderr, "{}",

@@ -122,7 +122,7 @@ Result<> import_gray_releases(Session& session, const std::string& product, cons
   for (const importers::SourceConfig& config : configs) {
     const ConfigAddress address{environment, config.application, config.cluster, config.name};
     if (!config.gray_releases || !imported.contains(address.to_string())) continue;
-    if (Result<> synced = grays.sync(address, *config.gray_releases, config.secret); !synced && result) {
+    if (Result<> synced = grays.sync(address, *config.gray_releases, config.is_secret); !synced && result) {
       result = fail(std::move(synced).error().with_context(
           tr("the configs were imported, but not the gray release of {}", address.to_string())));
     }

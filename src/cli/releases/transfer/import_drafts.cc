@@ -52,7 +52,7 @@ Result<std::vector<PendingDraft>> collect_pending_drafts(Session& session, const
     progress.advance();
     if (before && before->content == entry.content) continue;
     const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
-    if (manifest_entry != nullptr && manifest_entry->secret && !(before && before->secret)) {
+    if (manifest_entry != nullptr && manifest_entry->secret && !(before && before->is_secret)) {
       return fail(Code::invalid_argument, tr("{} is secret in the source, but its draft would not be: import "
                                                      "it without --draft, or with --change-request TITLE",
                                                      address.to_string()));
@@ -84,24 +84,24 @@ void report_stale_import_drafts(Session& session, const ImportOptions& options, 
 
 }  // namespace
 
-Result<> check_no_new_data_keys(Session& session, const ImportOptions& options, const ConfigTree& tree) {
+Result<> check_no_new_nacos_data_keys(Session& session, const ImportOptions& options, const ConfigTree& tree) {
   for (const ZipEntry& entry : tree.entries) {
     const ManifestEntry* const manifest_entry = tree.manifest.find(entry.name);
     if (manifest_entry == nullptr || manifest_entry->encrypted_data_key.empty()) continue;
     TRY(const ConfigAddress address, parse_config_address(fmt::format("{}/{}", options.target_scope, entry.name)));
     TRY(const auto before, fetch_published_config(session, address));
     const bool is_published =
-        before && (before->masked ? before->revision == manifest_entry->revision : before->content == entry.content);
+        before && (before->is_masked ? before->revision == manifest_entry->revision : before->content == entry.content);
     if (!is_published) return fail(errors::DataKeyWouldBeLost{.key = address.to_string()});
   }
   return {};
 }
 
-Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree, const SourceNameMap& sources) {
+Result<> import_as_drafts(Session& session, const ImportOptions& options, const ConfigTree& tree, const SourceNameMap& source_names) {
   TRY(const std::vector<PendingDraft> drafts, collect_pending_drafts(session, options, tree));
   boost::json::array saved;
   std::vector<DraftDigest> digests;
-  Table table(sources.empty() ? translate_headers({"DRAFT", "CONFIG"}) : translate_headers({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
+  TextTable table(source_names.empty() ? translate_headers({"DRAFT", "CONFIG"}) : translate_headers({"SOURCE", "CONFIG", "FORMAT", "DRAFT"}));
   ProgressBar progress(tr("saving drafts"), drafts.size());
   for (const PendingDraft& draft : drafts) {
     const std::string name = draft.address.to_string();
@@ -124,7 +124,7 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
     progress.advance();
     saved.push_back({{"key", name}, {"new", draft.is_new}});
     const std::string change = draft.is_new ? tr("new") : tr("changes");
-    if (const auto source = sources.find(draft.file->name); source != sources.end()) {
+    if (const auto source = source_names.find(draft.file->name); source != source_names.end()) {
       saved.back().as_object()["source"] = source->second;
       table.add_row({source->second, name, std::string(to_string(format)), change});
     } else {
@@ -134,8 +134,8 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
   if (!session.dry_run) {
     report_stale_import_drafts(session, options, tree, drafts);
     if (auto recorded = record_saved_drafts(options.source_path, options.target_scope, digests); !recorded) {
-      if (!session.notices.empty()) session.notices += '\n';
-      session.notices +=
+      if (!session.notice_text.empty()) session.notice_text += '\n';
+      session.notice_text +=
           tr("{}: export again before you import this folder again", localize_error(recorded.error()));
     }
   }

@@ -38,7 +38,7 @@ Result<std::map<std::string, ConfigTree>> split_tree_by_application(ConfigTree t
 
 // The message contains the first invalid file. This adds the others, one on each line.
 Error append_file_errors(Error error) {
-  const boost::json::object details = error_details(error);
+  const boost::json::object details = parse_error_details(error);
   const boost::json::value *const error_list = details.if_contains("errors"), *const total = details.if_contains("count");
   if (error_list == nullptr || !error_list->is_array()) return error;
   const boost::json::array& files = error_list->get_array();
@@ -136,7 +136,7 @@ ConfigTree take_second_half(ConfigTree& tree) {
 }  // namespace
 
 bool is_too_large_error(const Error& error) {
-  return error.code == Code::exhausted && !error_details(error).contains("retry_after_seconds");
+  return error.code == Code::exhausted && !parse_error_details(error).contains("retry_after_seconds");
 }
 
 Result<ImportResult> import_tree(Session& session, const ImportOptions& options, const std::string& environment,

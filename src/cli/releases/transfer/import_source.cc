@@ -90,28 +90,28 @@ bool matches_any_pattern(const std::string& path, const std::vector<std::string>
   });
 }
 
-bool ThirdPartySource::is_selected(const std::string& source, const std::string& name) const {
+bool ThirdPartySource::is_selected(const std::string& source_name, const std::string& target_name) const {
   const auto matches = [&](const std::vector<std::string>& patterns) {
-    return matches_any_pattern(source, patterns) || matches_any_pattern(name, patterns);
+    return matches_any_pattern(source_name, patterns) || matches_any_pattern(target_name, patterns);
   };
-  return !matches(exclude) && (include.empty() || matches(include));
+  return !matches(exclude_patterns) && (include_patterns.empty() || matches(include_patterns));
 }
 
 std::string describe_import_problem(const importers::SourceConfig& config, const std::string& environment,
-                     const std::map<std::string, std::string>& seen_sources) {
+                     const std::map<std::string, std::string>& sources_by_path) {
   if (config.name.empty()) {
     return tr("the application is missing: use --to {}/APPLICATION", environment);
   }
   if (const auto address = ConfigAddress::parse(fmt::format("{}/{}", environment, config.path())); !address)
     return localize_error(address.error());
-  const auto duplicate = seen_sources.find(config.path());
-  return duplicate == seen_sources.end() ? "" : tr("would become {}, like {}", config.path(), duplicate->second);
+  const auto duplicate = sources_by_path.find(config.path());
+  return duplicate == sources_by_path.end() ? "" : tr("would become {}, like {}", config.path(), duplicate->second);
 }
 
 void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree) {
-  if (config.format || config.secret || !config.declared_type.empty()) {
+  if (config.format || config.is_secret || !config.declared_type.empty()) {
     tree.manifest.configs[config.path()] = {.format = config.format.value_or(format_from_extension(config.name)),
-                                           .secret = config.secret,
+                                           .secret = config.is_secret,
                                            .declared_type = config.declared_type,
                                            .encrypted_data_key = config.encrypted_data_key,
                                            .release = config.release,
@@ -145,14 +145,14 @@ Result<ThirdPartyConfigs> build_import_tree(const ThirdPartySource& source) {
                   problems);
 }
 
-void add_source_options(CLI::App& command, ImportSourceOptions& source_options) {
+void add_import_source_options(CLI::App& command, ImportSourceOptions& source_options) {
   CLI::Option* const from_option = command
                                 .add_option("--from", source_options.product,
                                             "Product to import from: apollo, consul, nacos or spring. The source can "
                                             "then be the URL of a running server")
                                 ->check(one_of({"apollo", "consul", "nacos", "spring"}))
                                 ->type_name("PRODUCT");
-  command.add_option("--exclude", source_options.exclude, "Exclude this name in the source; may be repeated")
+  command.add_option("--exclude", source_options.exclude_patterns, "Exclude this name in the source; may be repeated")
       ->type_name("'*.tmp'");
   const auto add = [&](const char* name, auto& value, const char* type, const char* description) {
     return command.add_option(name, value, description)->type_name(type)->group(kSourceOptionGroup)->needs(from_option);
@@ -174,9 +174,9 @@ void add_source_options(CLI::App& command, ImportSourceOptions& source_options) 
       "Application that receives public namespaces and files shared by all applications")
       ->capture_default_str();
   add_credential("--user", source_options.user, "NAME", "User on the running server");
-  command.add_flag("--password-stdin", source_options.password.from_stdin, "Read the password of --user from standard input")
+  command.add_flag("--password-stdin", source_options.password_source.from_stdin, "Read the password of --user from standard input")
       ->group(kSourceOptionGroup);
-  add_credential("--password-file", source_options.password.file, "FILE", "Read the password of --user from a file");
+  add_credential("--password-file", source_options.password_source.file, "FILE", "Read the password of --user from a file");
   add_credential("--token-file", source_options.token_file, "FILE", "Read a token for the running server from a file");
   add_credential("--source-ca-file", source_options.ca_file, "FILE", "PEM file with CA certificates for the running server");
   add("--source-server", source_options.verify_server_url, "URL",
@@ -194,7 +194,7 @@ Result<> load_source_credentials(const ImportSourceOptions& source_options, impo
   out.ca_file = source_options.ca_file;
   TRY(out.token, read_source_token(source_options));
   if (!source_options.user.empty()) {
-    TRY(out.password, read_password(source_options.password, tr("Password for {}: ", escape_for_terminal(source_options.user)), false));
+    TRY(out.password, read_password(source_options.password_source, tr("Password for {}: ", escape_for_terminal(source_options.user)), false));
   }
   return {};
 }
@@ -217,28 +217,28 @@ Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions
 }
 
 Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
-                                          const std::string& include, const ImportTarget& target, bool with_history) {
+                                          const std::string& include_glob, const ImportTarget& target, bool with_history) {
   TRY(importers::SourceOptions options, make_importer_options(source_options, location, target));
-  options.with_history = with_history;
+  options.include_history = with_history;
   std::vector<std::string> notes;
   std::vector<ZipEntry> files;
   if (options.url.empty()) {
     TRY(files, read_export(source_options, location, notes));
   }
-  ThirdPartySource source{.kind = parse_importer_kind(source_options.product), .options = std::move(options), .exclude = source_options.exclude};
+  ThirdPartySource source{.kind = parse_importer_kind(source_options.product), .options = std::move(options), .exclude_patterns = source_options.exclude_patterns};
   if (source.kind == SourceKind::nacos || source.kind == SourceKind::consul) source.export_files = files;
-  if (!include.empty()) source.include.push_back(include);
+  if (!include_glob.empty()) source.include_patterns.push_back(include_glob);
   importers::ImportedConfigs& found = source.imported;
   {
     const WaitIndicator waiting(tr("reading {}", escape_for_terminal(location)));
-    TRY(found, importers::read_source(source.kind, source.options, std::move(files)));
+    TRY(found, importers::read_source_configs(source.kind, source.options, std::move(files)));
   }
   source.excluded_count = std::erase_if(
       found.configs, [&](const importers::SourceConfig& config) { return !source.is_selected(config.source_name, config.name); });
   for (const ErrorValue& note : found.notes)
     notes.push_back(localize_phrase(note));
   for (const importers::SourceConfig& config : found.configs) {
-    for (const Error& error : config.unsupported)
+    for (const Error& error : config.unsupported_features)
       notes.push_back(tr("{}: {}", config.source_name, localize_error(error)));
   }
   for (const std::string& note : notes)

@@ -20,14 +20,14 @@ namespace cc::cli {
 struct ImportSourceOptions {
   std::string product;  // apollo, consul, nacos, spring; empty: a tree in the format of export
   std::string environment, label, strip_prefix, layout, shared_application = "application";
-  std::vector<std::string> applications, profiles, exclude;
+  std::vector<std::string> applications, profiles, exclude_patterns;
   std::string user, token_file, ca_file;
-  PasswordSource password;
+  PasswordSource password_source;
   std::string verify_server_url, secrets_file;  // for the verification
   bool verify_all_reads = false;             // for the verification
 };
 
-void add_source_options(CLI::App& command, ImportSourceOptions& source_options);
+void add_import_source_options(CLI::App& command, ImportSourceOptions& source_options);
 
 bool is_server_url(std::string_view text);
 // Whether a pattern of the shell matches the path or its last part.
@@ -37,13 +37,13 @@ bool matches_any_pattern(const std::string& path, const std::vector<std::string>
 struct ThirdPartySource {
   importers::SourceKind kind{};
   importers::SourceOptions options{};
-  std::vector<std::string> include{}, exclude{};  // patterns; no `include`: all
+  std::vector<std::string> include_patterns{}, exclude_patterns{};  // patterns; no `include_patterns`: all
   importers::ImportedConfigs imported{};             // only the selected configs
   std::size_t excluded_count = 0;                       // number of the others
   std::vector<ZipEntry> export_files{};           // of Nacos or Consul, which the verification reads again
 
   // Whether the patterns select a config that has these names.
-  bool is_selected(const std::string& source, const std::string& name) const;
+  bool is_selected(const std::string& source_name, const std::string& target_name) const;
 };
 
 // Reads the password and the token.
@@ -54,7 +54,7 @@ Result<importers::SourceOptions> make_importer_options(const ImportSourceOptions
 
 // `location`: a folder, a file, "-", or the URL of a running server. Prints notes to standard error.
 Result<ThirdPartySource> read_third_party_source(const ImportSourceOptions& source_options, const std::string& location,
-                                          const std::string& include, const ImportTarget& target,
+                                          const std::string& include_glob, const ImportTarget& target,
                                           bool with_history = false);
 
 struct ThirdPartyConfigs {
@@ -62,9 +62,9 @@ struct ThirdPartyConfigs {
   std::map<std::string, std::string> source_names;  // the name of each config in the source
 };
 
-// The reason why a config cannot be imported; empty: it can. `seen_sources`: the sources of other configs, by their paths.
+// The reason why a config cannot be imported; empty: it can. `sources_by_path`: the sources of other configs, by their paths.
 std::string describe_import_problem(const importers::SourceConfig& config, const std::string& environment,
-                     const std::map<std::string, std::string>& seen_sources);
+                     const std::map<std::string, std::string>& sources_by_path);
 void add_to_tree(const importers::SourceConfig& config, ConfigTree& tree);
 
 // An error contains all configs without a valid key, with advice.

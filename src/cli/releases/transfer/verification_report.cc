@@ -33,11 +33,11 @@ CauseDescription describe_finding_kind(const verification::Finding& first) {
     case FindingKind::namespace_not_mapped:
       return {"namespace_not_mapped",
               tr("Clients of this namespace do not read the environment, so nothing else was compared"),
-              fmt::format("config-center app mapping set nacos-namespace {} {}", first.request, first.environment)};
+              fmt::format("config-center app mapping set nacos-namespace {} {}", first.subject, first.environment)};
     case FindingKind::shared_environment:
       return {"shared_environment", tr("Clients of another namespace read the same environment"),
               tr("give it its own environment: config-center app mapping set nacos-namespace {} ENVIRONMENT",
-                         first.request)};
+                         first.subject)};
     case FindingKind::namespace_not_migrated:
       return {"namespace_not_moved", tr("A namespace has configs but is not in the plan"),
               tr("add it to the plan")};
@@ -127,7 +127,7 @@ std::string format_finding_example(const verification::Finding& finding) {
                              : has_status                      ? tr("status {}", finding.detail)
                                                                : finding.detail;
   std::string line =
-      finding.environment.empty() ? finding.request : fmt::format("{}: {}", finding.environment, finding.request);
+      finding.environment.empty() ? finding.subject : fmt::format("{}: {}", finding.environment, finding.subject);
   for (const std::string& part : {finding.key, detail}) {
     if (!part.empty()) line += "  " + part;
   }
@@ -142,7 +142,7 @@ std::string format_cause(const CauseDescription& description, const std::vector<
   std::set<std::pair<std::string, std::string>> requests;
   for (const verification::Finding* const finding : findings) {
     if (requests.size() == kMaxExamplesPerCause) break;
-    if (keys.contains(finding->key) || !requests.emplace(finding->environment, finding->request).second) continue;
+    if (keys.contains(finding->key) || !requests.emplace(finding->environment, finding->subject).second) continue;
     if (!finding->key.empty()) keys.insert(finding->key);
     text += fmt::format("    {}\n", format_finding_example(*finding));
   }
@@ -207,7 +207,7 @@ std::pair<std::string_view, std::string> describe_limitation(Limitation limit, c
 
 boost::json::object finding_to_json(const verification::Finding& finding, std::string_view cause) {
   boost::json::object item{{"environment", finding.environment},
-                           {"request", finding.request},
+                           {"request", finding.subject},
                            {"kind", describe_finding_kind(finding).name},
                            {"cause", cause}};
   if (!finding.key.empty()) item["key"] = finding.key;
@@ -217,9 +217,9 @@ boost::json::object finding_to_json(const verification::Finding& finding, std::s
 
 }  // namespace
 
-VerificationReport build_verification_report(VerificationData data) {
+VerificationReport build_verification_report(VerificationResults results) {
   std::map<std::tuple<bool, verification::ProbeVariant, FindingKind>, std::vector<const verification::Finding*>> by_cause;
-  for (const verification::Finding& finding : data.findings) {
+  for (const verification::Finding& finding : results.findings) {
     const FindingKind kind = finding.variant == verification::ProbeVariant::plain ? finding.kind : FindingKind::value_mismatch;
     by_cause[{finding.is_inconclusive(), finding.variant, kind}].push_back(&finding);
   }
@@ -232,24 +232,24 @@ VerificationReport build_verification_report(VerificationData data) {
     for (const verification::Finding* const finding : findings)
       (finding->is_inconclusive() ? unchecked : differences).push_back(finding_to_json(*finding, description.name));
   }
-  const bool passed = data.findings.empty();
-  const std::size_t requests = data.requests.size();
-  text += passed ? tr("no differences; requests: {}, keys in them: {}\n", requests, data.key_count)
+  const bool passed = results.findings.empty();
+  const std::size_t requests = results.requests.size();
+  text += passed ? tr("no differences; requests: {}, keys in them: {}\n", requests, results.key_count)
                 : tr("differences: {}, not compared: {}; requests: {}, keys in them: {}\n", differences.size(),
-                             unchecked.size(), requests, data.key_count);
+                             unchecked.size(), requests, results.key_count);
   text += tr("Not checked:") + "\n";
-  for (const auto& [limit, names] : data.limitations) {
+  for (const auto& [limit, names] : results.limitations) {
     const auto [name, message] = describe_limitation(limit, names);
     text += fmt::format("  - {}\n", message);
     limits.push_back({{"limit", name}, {"names", boost::json::array(names.begin(), names.end())}});
   }
   return {.json = {{"equal", passed},
-                   {"keys", data.key_count},
+                   {"keys", results.key_count},
                    {"causes", std::move(causes)},
                    {"differences", std::move(differences)},
                    {"unchecked", std::move(unchecked)},
                    {"limits", std::move(limits)},
-                   {"requests", std::move(data.requests)}},
+                   {"requests", std::move(results.requests)}},
           .text = std::move(text),
           .passed = passed};
 }

@@ -12,7 +12,7 @@
 
 namespace cc::cli {
 
-struct VerificationData {
+struct VerificationResults {
   std::vector<verification::Finding> findings{};
   verification::Limitations limitations{};
   boost::json::array requests{};
@@ -25,6 +25,6 @@ struct VerificationReport {
   bool passed = false;  // each request was compared, and nothing differs
 };
 
-VerificationReport build_verification_report(VerificationData data);
+VerificationReport build_verification_report(VerificationResults results);
 
 }  // namespace cc::cli

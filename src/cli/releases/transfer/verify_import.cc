@@ -37,7 +37,7 @@ Result<> read_client_secrets(const std::string& file, verification::Verification
     std::string_view name = trim(line.substr(0, equals));
     const std::string_view secret = trim(line.substr(equals + 1));
     if (const std::size_t slash = name.find('/'); slash != std::string_view::npos) {
-      if (name.substr(0, slash) != scope.options.target.environment) continue;
+      if (name.substr(0, slash) != scope.source_options.target.environment) continue;
       name.remove_prefix(slash + 1);
     }
     (secret.starts_with(kAccessKeyPrefix) ? scope.target_access_keys : scope.source_secrets).emplace(name, secret);
@@ -48,21 +48,21 @@ Result<> read_client_secrets(const std::string& file, verification::Verification
 importers::Headers apollo_signature(const std::string& application, const std::string& secret,
                                     const std::string& target) {
   const std::string timestamp = std::to_string(SystemClock().wall_time().time_since_epoch().count());
-  const std::string signature = identity::sign_target(secret, timestamp, target);
+  const std::string signature = identity::sign_request_target(secret, timestamp, target);
   return {{"Authorization", fmt::format("Apollo {}:{}", application, signature)}, {"Timestamp", timestamp}};
 }
 
 Result<> load_target_configs(Session& session, const std::string& product, verification::VerificationScope& scope) {
-  const std::string& environment = scope.options.target.environment;
+  const std::string& environment = scope.source_options.target.environment;
   TRY(const auto configs, session.list_all(contract::kListConfigs, {{environment}}));
   for (const contract::ConfigInfo& config : configs) {
     TRY(const ConfigAddress address, parse_config_address(config.address));
-    scope.target_configs[address].secret = config.secret;
+    scope.target_configs[address].is_secret = config.secret;
   }
   TRY(const auto migrated, session.list_all(contract::kListMigratedConfigs, {.environment = environment}));
   for (const MigratedConfig& config : migrated) {
     TRY(const ConfigAddress address, parse_config_address(config.address));
-    if (scope.target_configs.contains(address)) scope.target_configs[address].imported = is_same_source(config.source, product);
+    if (scope.target_configs.contains(address)) scope.target_configs[address].is_imported = is_same_migration_source(config.source, product);
   }
   TRY(const auto gray, session.call(contract::kListGrayReleases, {.prefix = environment + "/"}));
   for (const GrayRelease& release : gray.items) {
@@ -81,7 +81,7 @@ Result<std::vector<verification::TargetConnection>> open_connections(Session& se
   std::vector<verification::TargetConnection> connections(importers::kMaxConcurrentRequests);
   for (verification::TargetConnection& connection : connections) {
     TRY(http::Client created,
-        http::Client::create({.url = url, .ca_file = tls.ca_file, .cert_file = tls.cert_file, .key_file = tls.key_file}));
+        http::Client::create({.url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file}));
     const auto client = std::make_shared<http::Client>(std::move(created));
     connection.send_as_client = [client](const http::ClientRequest& request) { return client->send(request); };
     connection.send_as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
@@ -119,22 +119,22 @@ Result<verification::ProbePlan> plan_verification(const verification::Verificati
   TRY(verification::ProbePlan plan, verification::plan_spring_probes(scope, source.imported));
   if (source.excluded_count > 0) {
     verification::StringSet& patterns = plan.limitations[verification::Limitation::excluded];
-    patterns.insert(source.exclude.begin(), source.exclude.end());
-    for (const std::string& pattern : source.include)
+    patterns.insert(source.exclude_patterns.begin(), source.exclude_patterns.end());
+    for (const std::string& pattern : source.include_patterns)
       patterns.insert("!" + pattern);
   }
   return plan;
 }
 
 Result<> verify_environment(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source,
-                            const verification::StringSet& skipped_namespaces, VerificationData& data) {
+                            const verification::StringSet& skipped_namespaces, VerificationResults& data) {
   verification::VerificationScope scope{
-      .options = source.options,
+      .source_options = source.options,
       .server_url = options.verify_server_url,
       .export_files = source.export_files,
-      .filter = [&](const std::string& source_name, const std::string& target_name) { return source.is_selected(source_name, target_name); },
+      .name_filter = [&](const std::string& source_name, const std::string& target_name) { return source.is_selected(source_name, target_name); },
       .skipped_namespaces = skipped_namespaces,
-      .read_all = options.verify_all_reads};
+      .allow_instance_registration = options.verify_all_reads};
   TRYV(read_client_secrets(options.secrets_file, scope));
   if (!scope.source_secrets.empty() && (source.kind == importers::SourceKind::consul || source.kind == importers::SourceKind::spring))
     return usage_error(
@@ -160,7 +160,7 @@ Result<> verify_environment(Session& session, const ImportSourceOptions& options
   return {};
 }
 
-Result<VerificationReport> finish_verification(VerificationData data) {
+Result<VerificationReport> finish_verification(VerificationResults data) {
   if (data.content_count == 0 && data.findings.empty())
     return fail(Code::not_found, tr("the source has nothing to compare: check its address and the options"));
   data.limitations.try_emplace(verification::Limitation::reads_only);
@@ -183,7 +183,7 @@ Result<> validate_verify_options(const ImportSourceOptions& options, const std::
 }
 
 Result<VerificationReport> verify_import(Session& session, const ImportSourceOptions& options, const ThirdPartySource& source) {
-  VerificationData data;
+  VerificationResults data;
   TRYV(verify_environment(session, options, source, {}, data));
   return finish_verification(std::move(data));
 }
@@ -191,7 +191,7 @@ Result<VerificationReport> verify_import(Session& session, const ImportSourceOpt
 Result<VerificationReport> verify_migration(Session& session, const std::vector<MigrationSource>& sources,
                                  const std::vector<std::string>& skipped_namespaces) {
   const verification::StringSet skipped(skipped_namespaces.begin(), skipped_namespaces.end());
-  VerificationData data;
+  VerificationResults data;
   for (const MigrationSource& entry : sources)
     TRYV(verify_environment(session, entry.options, entry.source, skipped, data));
   if (auto others = data.limitations.extract(verification::Limitation::other_namespaces)) {
@@ -201,7 +201,7 @@ Result<VerificationReport> verify_migration(Session& session, const std::vector<
       if (skipped.contains(id)) {
         data.limitations[verification::Limitation::other_namespaces].insert(id);
       } else {
-        data.findings.push_back({.request = id, .kind = verification::Finding::Kind::namespace_not_migrated});
+        data.findings.push_back({.subject = id, .kind = verification::Finding::Kind::namespace_not_migrated});
       }
     }
   }

@@ -21,7 +21,7 @@
 #include "server/backup/backup_catalog.h"
 #include "server/backup/changes_since_backup_json.h"
 #include "server/backup/cron.h"
-#include "server/node/backup/backup_list.h"
+#include "server/node/backup/stored_backup_catalog.h"
 #include "server/node/backup/archive_backup.h"
 #include "server/node/backup/restore.h"
 #include "server/node/backup/backup_scheduler.h"
@@ -43,19 +43,19 @@ struct BackupOptions {
 };
 
 // "backed up 12 configs at revision 1042 to /backups/20261128T031500Z-r1042.ccbackup (1.2 MiB)"
-std::string format_created_backup(const backup::CreateResult& created, bool encrypted) {
-  const auto& contents = created.manifest.summary;
+std::string format_created_backup(const backup::CreateBackupResult& created, bool encrypted) {
+  const auto& contents = created.manifest.state_summary;
   const auto& history = created.manifest.archive;
   const Revision revision = contents.position.revision;
-  const std::string location = created.file.location(), size = format_size(created.bytes);
+  const std::string location = created.file.location(), size = format_size(created.size_bytes);
   const std::string text =
       history && history->has_dump()
-          ? tr_plural(contents.configs,
+          ? tr_plural(contents.config_count,
                               "backed up {} config at revision {}, and the archive up to revision {}, to {} ({})",
                               "backed up {} configs at revision {}, and the archive up to revision {}, to {} ({})",
-                              contents.configs, revision, history->revision, location, size)
-          : tr_plural(contents.configs, "backed up {} config at revision {} to {} ({})",
-                              "backed up {} configs at revision {} to {} ({})", contents.configs, revision, location,
+                              contents.config_count, revision, history->revision, location, size)
+          : tr_plural(contents.config_count, "backed up {} config at revision {} to {} ({})",
+                              "backed up {} configs at revision {} to {} ({})", contents.config_count, revision, location,
                               size);
   return text + (encrypted ? "\n" : tr("; not encrypted: anyone with the file can read it\n"));
 }
@@ -67,19 +67,19 @@ Result<> create_backup(Session& session, const BackupOptions& options) {
   if (settings.backup.priority == "idle") set_idle_priority();  // requests of clients have priority
   auto created =
       options.file.empty()
-          ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.callback(), uploading.callback())
-          : node::create_backup(settings, options.file, !options.unencrypted, kSystemClock, progress.callback());
+          ? node::create_backup_in_storage(settings, !options.unencrypted, kSystemClock, progress.make_callback(), uploading.make_callback())
+          : node::create_backup(settings, options.file, !options.unencrypted, kSystemClock, progress.make_callback());
   if (!created) return fail(std::move(created).error());
   const auto& history = created->manifest.archive;
   if (history && !history->error.empty())
-    session.notices = tr("warning: cannot get the position of the archive: {}", history->error);
+    session.notice_text = tr("warning: cannot get the position of the archive: {}", history->error);
   boost::json::object output = backup_to_json(created->manifest);
   output["file"] = created->file.location();
-  output["bytes"] = created->bytes;
-  if (const Path key = node::generated_key_path(settings); !options.unencrypted && !key.empty()) {
+  output["bytes"] = created->size_bytes;
+  if (const Path key = node::generated_encryption_key_path(settings); !options.unencrypted && !key.empty()) {
     output["key_file"] = key.string();
-    if (!session.notices.empty()) session.notices += '\n';
-    session.notices += tr(
+    if (!session.notice_text.empty()) session.notice_text += '\n';
+    session.notice_text += tr(
         "warning: the encryption key of this backup is only in {} on this machine: keep a copy of that file elsewhere",
         key.string());
   }
@@ -94,7 +94,7 @@ struct BackupRef {
 Result<BackupRef> resolve_backup(const node::Settings& settings, const BackupOptions& options) {
   BackupRef out;
   TRY(out.file, node::find_backup(settings, options.file, kSystemClock));
-  TRY(out.key, node::find_backup_key(settings, out.file));
+  TRY(out.key, node::find_backup_encryption_key(settings, out.file));
   return out;
 }
 
@@ -107,7 +107,7 @@ Result<> show_backup(Session& session, const BackupOptions& options) {
 
 // Whether the backup is in the storage, which also records verifications.
 bool is_in_backup_storage(const node::Settings& settings, const backup::FileRef& file) {
-  const auto storage = node::open_storage(settings, kSystemClock);
+  const auto storage = node::open_backup_storage(settings, kSystemClock);
   if (!storage) return false;
   const std::string location = (*storage)->location(file.name);
   std::error_code error;
@@ -130,20 +130,20 @@ Result<> run_backup_verify(Session& session, const BackupOptions& options) {
   const bool with_history = options.level != "checksums" && !options.without_archive;
   const auto level = options.level == "checksums" ? backup::VerifyLevel::checksums : backup::VerifyLevel::rows;
   TRY(const backup::Manifest manifest,
-      with_history ? node::verify_backup(settings, ref.file, ref.key, temp_path, kSystemClock, progress.callback())
-            : backup::verify(ref.file, ref.key, level, temp_path, progress.callback()));
+      with_history ? node::verify_backup(settings, ref.file, ref.key, temp_path, kSystemClock, progress.make_callback())
+            : backup::verify_backup(ref.file, ref.key, level, temp_path, progress.make_callback()));
   if (options.level == "restored") {
     BackupProgressBar restoring(tr("restoring"));
-    TRYV(node::trial_restore(settings, ref.file, temp_path, kSystemClock, restoring.callback()));
+    TRYV(node::run_trial_restore(settings, ref.file, temp_path, kSystemClock, restoring.make_callback()));
   }
   const bool has_history = manifest.archive && manifest.archive->has_dump();
   const bool counts_as_verified = level == backup::VerifyLevel::rows && (with_history || !has_history);
   if (counts_as_verified && is_in_backup_storage(settings, ref.file)) {
     TRYV(options.level == "rows" ? backup::mark_verified(ref.file, kSystemClock.wall_time())
-                                 : backup::mark_restored(ref.file, kSystemClock.wall_time()));
+                                 : backup::mark_restore_tested(ref.file, kSystemClock.wall_time()));
   }
   if (has_history && !with_history)
-    session.notices = tr("warning: the history was not restored, so the backup does not count as verified");
+    session.notice_text = tr("warning: the history was not restored, so the backup does not count as verified");
   boost::json::object output = backup_to_json(manifest);
   output["verified"] = options.level;
   if (has_history) output["history_restored"] = with_history;
@@ -162,7 +162,7 @@ Result<> run_backup_download(Session& session, const BackupOptions& options) {
   std::error_code error;
   if (std::filesystem::is_directory(destination, error)) destination /= ref.file.name;
   BackupProgressBar progress(tr("downloading"));
-  TRY(const std::uint64_t bytes, backup::download(ref.file, destination, progress.callback()));
+  TRY(const std::uint64_t bytes, backup::download_backup(ref.file, destination, progress.make_callback()));
   return session.print({{"file", destination.string()}, {"bytes", bytes}}, [&] {
     return tr("downloaded {} to {} ({}); to verify it: config-center backup verify {}\n", ref.file.location(),
                       destination.string(), format_size(bytes), destination.string());
@@ -174,18 +174,18 @@ Result<> run_backup_compare(Session& session, const BackupOptions& options) {
   TRY(const backup::FileRef file, node::find_backup(settings, options.file, kSystemClock));
   TRYV(node::flush_running_node(settings.data_dir));
   TRY(const auto since, node::read_changes_since_backup(settings, file, kSystemClock));
-  return session.print(backup::to_json(since), [&] { return format_changes_since(since); });
+  return session.print(backup::to_json(since), [&] { return format_changes_since_backup(since); });
 }
 
-Table make_backup_table() {
-  return Table(translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+TextTable make_backup_table() {
+  return TextTable(translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
 }
 
 Result<> list_remote_backups(Session& session) {
   TRY(const auto report, session.call(contract::kListBackups));
   boost::json::array items;
-  Table table = make_backup_table();
-  const auto text = [](const std::optional<Timestamp>& time) { return time ? format_time(*time) : std::string(); };
+  TextTable table = make_backup_table();
+  const auto text = [](const std::optional<Timestamp>& time) { return time ? format_timestamp(*time) : std::string(); };
   for (const contract::BackupInfo& entry : report.backups) {
     const std::string file = report.location + entry.name;
     // The members of a list that is made on the node, as far as the server sends them.
@@ -220,7 +220,7 @@ bool has_node_location(const NodeOptions& options) {
 Result<> list_backups(Session& session, const BackupOptions& options) {
   if (!session.server_option.empty()) return list_remote_backups(session);
   TRY(const node::Settings settings, load_node_settings(*options.node));
-  TRY(const auto storage, node::open_storage(settings, kSystemClock));
+  TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
   // On the machine of a node, a missing folder means that there are no backups yet. Elsewhere it means nothing.
   std::error_code error;
   if (settings.backup.type == "local" && !std::filesystem::exists(storage->location(""), error)) {
@@ -232,13 +232,13 @@ Result<> list_backups(Session& session, const BackupOptions& options) {
   TRY(auto backups, backup::list_backups(storage, key, kSystemClock.wall_time()));
   node::partition_by_local_timeline(backups, settings);
   boost::json::array items;
-  Table table = make_backup_table();
+  TextTable table = make_backup_table();
   for (const backup::StoredBackup& entry : backups) {
     items.push_back(backup_to_json(entry));
     const auto& manifest = entry.manifest;
-    table.add_row(make_row(entry.file.location(), manifest ? to_cell(manifest->time) : "", manifest ? manifest->summary.timeline.id : "",
-                    manifest ? to_cell(manifest->summary.position.revision) : "", format_size(entry.bytes), entry.verified_at,
-                    entry.restored_at, entry.error));
+    table.add_row(make_row(entry.file.location(), manifest ? to_cell(manifest->created_at) : "", manifest ? manifest->state_summary.timeline.id : "",
+                    manifest ? to_cell(manifest->state_summary.position.revision) : "", format_size(entry.size_bytes), entry.verified_at,
+                    entry.restore_tested_at, entry.read_error));
   }
   return session.print_table(items, table, tr("no backups; to create one: config-center backup create"));
 }
@@ -247,10 +247,10 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   TRY(const std::string key, node::load_encryption_key(settings));
   TRY(const Path state, node::find_state_file(settings));
-  TRY(const auto storage, node::open_storage(settings, kSystemClock));
+  TRY(const auto storage, node::open_backup_storage(settings, kSystemClock));
   TRY(const auto backups, node::list_timeline_backups(storage, key, state, kSystemClock.wall_time()));
-  if (!session.dry_run) TRYV(backup::remove_orphans(*storage));
-  const auto expired = backup::select_expired(backups, node::backup_retention(settings), node::make_backup_age_function(state));
+  if (!session.dry_run) TRYV(backup::remove_orphaned_files(*storage));
+  const auto expired = backup::select_expired_backups(backups, node::make_backup_retention_policy(settings), node::make_revision_age_function(state));
   boost::json::array names;
   std::string text;
   for (const backup::StoredBackup& entry : expired) {
@@ -268,7 +268,7 @@ Result<> run_backup_prune(Session& session, const BackupOptions& options) {
   if (!session.assume_yes) fmt::print(stderr, "{}", text);
   TRYV(session.confirm(action));
   for (const backup::StoredBackup& entry : expired)
-    TRYV(backup::remove(entry));
+    TRYV(backup::remove_backup(entry));
   return session.print({{"dry_run", false}, {"removed", names}}, [&] {
     return tr_plural(expired.size(), "removed {} backup:\n{}", "removed {} backups:\n{}", expired.size(), text);
   });
@@ -281,8 +281,8 @@ Result<> show_backup_schedule(Session& session, const BackupOptions& options) {
   std::string text;
   Timestamp next_at = kSystemClock.wall_time();
   for (int i = 0; i < options.count; ++i) {
-    TRY(next_at, cron.next(next_at));
-    runs.emplace_back(format_time(next_at));
+    TRY(next_at, cron.next_run_time(next_at));
+    runs.emplace_back(format_timestamp(next_at));
     text += fmt::format("  {}\n", format_display_time(next_at));
   }
   return session.print({{"cron", settings.backup.cron}, {"enabled", settings.backup.enabled}, {"next", runs}}, [&] {
@@ -322,13 +322,13 @@ Result<> export_from_backup(Session& session, const BackupOptions& options) {
   BackupProgressBar progress(tr("reading"));
   const bool single_config = !filter.name_prefix.empty();
   const std::string prefix = single_config ? options.scope : options.scope + "/";
-  TRY(auto configs, backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.callback()));
+  TRY(auto configs, backup::read_configs(backup.file, backup.key, prefix, scratch.path() / "tmp", progress.make_callback()));
   if (single_config) {
     std::erase_if(configs, [&](const ReleasePtr& config) { return config->address_text != options.scope; });
     if (configs.empty()) return fail(Code::not_found, tr("the backup contains no config {}", options.scope));
     TRYV(write_file_or_stdout(options.destination, configs.front()->content.unchecked_bytes(), configs.front()->secret ? 0600 : 0666));
   } else {
-    TRYV(write_tree(options.destination, build_config_tree(configs, prefix.size())));
+    TRYV(write_tree_to_destination(options.destination, build_config_tree(configs, prefix.size())));
   }
   if (options.destination == "-") return {};
   return session.print({{"to", options.destination}, {"configs", configs.size()}}, [&] {

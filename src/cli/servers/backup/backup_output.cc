@@ -16,7 +16,7 @@ namespace cc::cli {
 
 boost::json::object backup_to_json(const backup::Manifest& manifest) {
   boost::json::object out = boost::json::parse(manifest.encode()).as_object();
-  out["name"] = manifest.name();
+  out["name"] = manifest.backup_name();
   return out;
 }
 
@@ -24,33 +24,33 @@ boost::json::object backup_to_json(const backup::StoredBackup& stored) {
   boost::json::object out;
   if (stored.manifest) out = backup_to_json(*stored.manifest);
   out["file"] = stored.file.location();
-  out["size"] = stored.bytes;
-  out["verified"] = stored.verified_at ? format_time(*stored.verified_at) : "";
-  out["restored"] = stored.restored_at ? format_time(*stored.restored_at) : "";
-  out["trouble"] = stored.error;
+  out["size"] = stored.size_bytes;
+  out["verified"] = stored.verified_at ? format_timestamp(*stored.verified_at) : "";
+  out["restored"] = stored.restore_tested_at ? format_timestamp(*stored.restore_tested_at) : "";
+  out["trouble"] = stored.read_error;
   return out;
 }
 
-std::string format_archive_location(const backup::ArchiveSummary& history) {
-  return tr("{} (port {}), database {}", history.hosts, history.port, history.database);
+std::string format_archive_location(const backup::ArchiveSummary& archive) {
+  return tr("{} (port {}), database {}", archive.hosts, archive.port, archive.database);
 }
 
 std::string format_backup_manifest(const backup::Manifest& manifest) {
-  const auto& contents = manifest.summary;
-  Table table(translate_headers({"WHAT", "STATE"}));
+  const auto& contents = manifest.state_summary;
+  TextTable table(translate_headers({"WHAT", "STATE"}));
   const auto row = [&](std::string label, std::string value) { table.add_row({std::move(label), std::move(value)}); };
   row(tr("made"),
-      tr("{} by config-center {}, on node {}", format_display_time(manifest.time), manifest.product_version, manifest.node_id));
+      tr("{} by config-center {}, on node {}", format_display_time(manifest.created_at), manifest.product_version, manifest.node_id));
   row(tr("cluster"), contents.position.cluster_id);
   row(tr("timeline"), contents.timeline.id);
   row(tr("revision"), std::to_string(contents.position.revision));
-  row(tr("configs"), std::to_string(contents.configs));
-  row(tr("releases"), std::to_string(contents.releases));
-  row(tr("environments"), std::to_string(contents.environments));
-  row(tr("applications"), std::to_string(contents.applications));
-  row(tr("drafts"), std::to_string(contents.drafts));
-  row(tr("users"), std::to_string(contents.users));
-  row(tr("audit records"), std::to_string(contents.audit_records));
+  row(tr("configs"), std::to_string(contents.config_count));
+  row(tr("releases"), std::to_string(contents.release_count));
+  row(tr("environments"), std::to_string(contents.environment_count));
+  row(tr("applications"), std::to_string(contents.application_count));
+  row(tr("drafts"), std::to_string(contents.draft_count));
+  row(tr("users"), std::to_string(contents.user_count));
+  row(tr("audit records"), std::to_string(contents.audit_record_count));
   row(tr("state"), tr("{}, schema {}", format_size(manifest.state_bytes), contents.schema_version));
   if (const auto& history = manifest.archive) {
     row(tr("archive"), format_archive_location(*history));
@@ -66,37 +66,37 @@ std::string format_backup_manifest(const backup::Manifest& manifest) {
   return table.render();
 }
 
-std::string format_changes_since(const state::ChangesSinceBackup& changes) {
-  if (changes.configs.empty() && changes.other_changes.empty() && changes.purge_watermark.revision == 0)
+std::string format_changes_since_backup(const state::ChangesSinceBackup& changes) {
+  if (changes.config_changes.empty() && changes.non_config_changes.empty() && changes.purge_watermark.revision == 0)
     return tr("no changes since revision {}\n", changes.backup_revision);
   std::string out =
       tr("since revision {} (now {}): {}, {}\n\n", changes.backup_revision, changes.revision,
                  tr_plural(changes.changed_config_count(), "{} config", "{} configs", changes.changed_config_count()),
-                 tr_plural(changes.other_changes.size(), "{} other change", "{} other changes", changes.other_changes.size()));
-  Table table(translate_headers({"WHAT", "CHANGED", "BY", "AT"}));
-  for (const auto& config : changes.configs) {
+                 tr_plural(changes.non_config_changes.size(), "{} other change", "{} other changes", changes.non_config_changes.size()));
+  TextTable table(translate_headers({"WHAT", "CHANGED", "BY", "AT"}));
+  for (const auto& config : changes.config_changes) {
     if (config.gray_only) continue;  // the changes of its gray releases are among the others
     table.add_row({config.address, config.deleted ? tr("deleted") : tr("now release {}", config.release_number),
                config.author, format_display_time(config.time)});
   }
-  for (const auto& other : changes.other_changes)
+  for (const auto& other : changes.non_config_changes)
     table.add_row({other.target, other.action, other.actor, format_display_time(other.time)});
   out += table.render();
   if (changes.purge_watermark.revision != 0) {
     out += tr(
         "warning: this list omits configs that were deleted up to {} (history.age). A restore brings them back if the "
         "backup has them, and publishes all configs again\n",
-        format_display_time(changes.purge_watermark.time));
+        format_display_time(changes.purge_watermark.deleted_at));
   }
   return out + changed_teams_warning(changes);
 }
 
 std::string changed_teams_warning(const state::ChangesSinceBackup& changes) {
   std::set<std::string> changed;
-  for (const auto& other : changes.other_changes) {
+  for (const auto& other : changes.non_config_changes) {
     if (other.action == AuditAction::application_update) changed.insert(other.target);
   }
-  if (changed.empty() || changes.access.team_members.empty()) return {};
+  if (changed.empty() || changes.access_snapshot.team_members.empty()) return {};
   return tr(
       "warning: anything that left its team since the backup will have no team and no team rules after a restore. "
       "Check these applications afterward: {}\n",
@@ -116,11 +116,11 @@ std::string revocations_lost_warning() {
       "keys are lost: encrypted values and secret releases in the archive that use them cannot be read.\n");
 }
 
-backup::ProgressCallback BackupProgressBar::callback() {
+backup::ProgressCallback BackupProgressBar::make_callback() {
   return [this](std::uint64_t done, std::uint64_t total) {
     if (!bar_) bar_ = std::make_unique<ProgressBar>(label_, total);
-    bar_->advance(done - last_done_);
-    last_done_ = done;
+    bar_->advance(done - last_completed_);
+    last_completed_ = done;
     if (done == total) bar_.reset();
   };
 }

@@ -17,10 +17,10 @@ namespace cc::cli {
 boost::json::object backup_to_json(const backup::Manifest& manifest);
 std::string format_backup_manifest(const backup::Manifest& manifest);
 // The location of the archive.
-std::string format_archive_location(const backup::ArchiveSummary& history);
+std::string format_archive_location(const backup::ArchiveSummary& archive);
 boost::json::object backup_to_json(const backup::StoredBackup& stored);
 // The changes since a backup.
-std::string format_changes_since(const state::ChangesSinceBackup& changes);
+std::string format_changes_since_backup(const state::ChangesSinceBackup& changes);
 // What a restore does to access that has ended since the backup: with a comparison, and without one.
 std::string revocations_preserved_notice();
 // Names the applications that may lose their team by a restore. Empty if there are none.
@@ -31,12 +31,12 @@ std::string revocations_lost_warning();
 class BackupProgressBar {
  public:
   explicit BackupProgressBar(std::string label) : label_(std::move(label)) {}
-  backup::ProgressCallback callback();  // must not outlive this
+  backup::ProgressCallback make_callback();  // must not outlive this
 
  private:
   std::string label_;
   std::unique_ptr<ProgressBar> bar_;
-  std::uint64_t last_done_ = 0;
+  std::uint64_t last_completed_ = 0;
 };
 
 }  // namespace cc::cli

@@ -44,7 +44,7 @@ struct HistoryOutput {
 
 std::string format_archive_note(const node::ArchiveInfo& current, const backup::Manifest& manifest) {
   const bool included = manifest.archive && manifest.archive->has_dump();
-  const Revision revision = manifest.summary.position.revision;
+  const Revision revision = manifest.state_summary.position.revision;
   const std::string restore_hint =
       included ? tr("; to restore it from the backup: config-center backup restore FILE --only-archive") : "";
   if (!current.error.empty())
@@ -76,7 +76,7 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
     return {.json = {{"where", location}, {"note", "database.host is not set"}},
             .text = tr("the history is in the archive at {}, but database.host is not set\n", location)};
   }
-  const auto current = node::inspect_archive(settings, manifest.summary.position.cluster_id, kClock);
+  const auto current = node::inspect_archive(settings, manifest.state_summary.position.cluster_id, kClock);
   const std::string note = format_archive_note(current, manifest);
   return {.json = {{"where", current.location}, {"revision", current.revision}, {"note", note}},
           .text = note.empty()
@@ -92,45 +92,45 @@ Result<node::RestoreRequest> build_restore_request(const RestoreOptions& options
                     .later_changes = options.nothing_newer    ? ClientState::none
                             : !options.since.empty() ? ClientState::known
                                                      : ClientState::unknown,
-                    .replace = options.replace,
-                    .with_archive = options.with_archive};
+                    .replace_existing = options.replace,
+                    .restore_archive = options.with_archive};
   if (request.later_changes == ClientState::known) {
     TRY(const std::string text, read_file_or_stdin(options.since));
     auto since = backup::parse_changes_since_backup(text);
     if (!since) return usage_error(std::move(since).error());
-    request.changes = *std::move(since);
+    request.changes_since_backup = *std::move(since);
   }
   return request;
 }
 
 std::string describe_restore(const node::RestoreRequest& request, const backup::Manifest& manifest, const node::Settings& settings) {
   std::string out =
-      tr_plural(manifest.summary.configs, "restore {} ({} config, revision {}) to {}",
-                        "restore {} ({} configs, revision {}) to {}", manifest.name(), manifest.summary.configs,
-                        manifest.summary.position.revision, settings.data_dir.string());
-  if (request.later_changes == ClientState::known && request.changes.configs.size() + request.changes.other_changes.size() != 0) {
-    const std::size_t configs = request.changes.changed_config_count(), others = request.changes.other_changes.size();
+      tr_plural(manifest.state_summary.config_count, "restore {} ({} config, revision {}) to {}",
+                        "restore {} ({} configs, revision {}) to {}", manifest.backup_name(), manifest.state_summary.config_count,
+                        manifest.state_summary.position.revision, settings.data_dir.string());
+  if (request.later_changes == ClientState::known && request.changes_since_backup.config_changes.size() + request.changes_since_backup.non_config_changes.size() != 0) {
+    const std::size_t configs = request.changes_since_backup.changed_config_count(), others = request.changes_since_backup.non_config_changes.size();
     out +=
         tr(", which loses changes to {} and {}", tr_plural(configs, "{} config", "{} configs", configs),
                    tr_plural(others, "{} other change", "{} other changes", others));
   }
-  if (request.with_archive) out += tr(", and its history to the archive at {}", settings.database.host);
+  if (request.restore_archive) out += tr(", and its history to the archive at {}", settings.database.host);
   return out;
 }
 
 std::string describe_access_impact(const node::Settings& settings, const node::RestoreRequest& request,
                              const backup::Manifest& manifest) {
-  using Access = node::RestoreCarryOver::Coverage;
-  const node::RestoreCarryOver known = node::plan_carry_over(settings, request, manifest);
-  if (known.revocations != Access::all) {
+  using Access = node::RestoreCarryOverPlan::Coverage;
+  const node::RestoreCarryOverPlan known = node::plan_restore_carry_over(settings, request, manifest);
+  if (known.revocation_coverage != Access::all) {
     std::string text;
-    if (known.revocations == Access::until_corruption) {
+    if (known.revocation_coverage == Access::until_corruption) {
       text = tr(
           "Access revoked before the node set its state aside stays revoked: it is read from damaged-state. The "
           "following applies to later changes.\n");
     }
     text += revocations_lost_warning();
-    if (!known.has_used_revisions)
+    if (!known.includes_used_revisions)
       text += tr(
           "If this backup was restored before, revision and release numbers from that time may be reused.\n");
     return text + tr(
@@ -138,7 +138,7 @@ std::string describe_access_impact(const node::Settings& settings, const node::R
                       "there, and restore all nodes with --since.\n");
   }
   if (request.later_changes == ClientState::none) return {};
-  std::string note = changed_teams_warning(request.changes) + revocations_preserved_notice();
+  std::string note = changed_teams_warning(request.changes_since_backup) + revocations_preserved_notice();
   if (request.later_changes == ClientState::known) return note;
   return note + tr(
                     "They are read from the data folder. If the node was killed, start and stop it "
@@ -152,16 +152,16 @@ Result<> restore_archive(Session& session, const RestoreOptions& options, const 
         tr("--only-archive does not restore the state, so --with-archive, --since and --nothing-newer cannot "
                    "be used with it"));
   TRY(const backup::FileRef file, node::find_backup(settings, options.file, kClock));
-  TRY(const std::string key, node::find_backup_key(settings, file));
+  TRY(const std::string key, node::find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
-  TRYV(node::check_history_restore(settings, manifest, options.replace, kClock));
+  TRYV(node::check_can_restore_history(settings, manifest, options.replace, kClock));
   const std::string action =
-      tr("restore the history of {} (up to revision {}) to the archive at {}, database {}", manifest.name(),
+      tr("restore the history of {} (up to revision {}) to the archive at {}, database {}", manifest.backup_name(),
                  manifest.archive->revision, settings.database.host, settings.database.database);
   if (session.dry_run) return session.print_dry_run(action);
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("reading"));
-  TRY(const auto result, node::restore_history(settings, file, options.replace, kClock, progress.callback()));
+  TRY(const auto result, node::restore_history(settings, file, options.replace, kClock, progress.make_callback()));
   boost::json::object output = backup_to_json(manifest);
   HistoryOutput history = describe_restored_history(result);
   output["history"] = std::move(history.json);
@@ -172,16 +172,16 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   TRY(const node::Settings settings, load_node_settings(*options.node));
   if (options.only_archive) return restore_archive(session, options, settings);
   TRY(const node::RestoreRequest request, build_restore_request(options, settings));
-  TRY(const std::string key, node::find_backup_key(settings, request.backup));
+  TRY(const std::string key, node::find_backup_encryption_key(settings, request.backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
-  if (request.with_archive) TRYV(node::check_history_restore(settings, manifest, request.replace, kClock));
+  if (request.restore_archive) TRYV(node::check_can_restore_history(settings, manifest, request.replace_existing, kClock));
   const std::string action = describe_restore(request, manifest, settings);
   fmt::print(stderr, "{}", describe_access_impact(settings, request, manifest));
   if (session.dry_run) return session.print_dry_run(action);
   if (!session.assume_yes) fmt::print(stderr, "{}", restore_instructions());
   TRYV(session.confirm(action));
   BackupProgressBar progress(tr("restoring"));
-  TRY(const node::RestoreResult result, node::restore_data(settings, request, kClock, progress.callback()));
+  TRY(const node::RestoreResult result, node::restore_data(settings, request, kClock, progress.make_callback()));
   if (result.passwords_dropped) {
     fmt::print(stderr, "{}\n",
                tr("warning: the passwords were not restored, because they need the security.encryption_key of "
@@ -194,7 +194,7 @@ Result<> restore_node(Session& session, const RestoreOptions& options) {
   HistoryOutput history = describe_history(settings, result);
   output["history"] = std::move(history.json);
   return session.print(output, [&] {
-    return tr("restored {}; the node will be at revision {}", result.manifest.name(), result.position.revision) +
+    return tr("restored {}; the node will be at revision {}", result.manifest.backup_name(), result.position.revision) +
            (result.old_data_dir.empty() ? ""
                                : tr(". The previous data is in {}: delete it when you no longer need it",
                                             result.old_data_dir.string())) +

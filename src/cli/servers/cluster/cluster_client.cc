@@ -54,7 +54,7 @@ void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options
   command.add_option("--wait", options.wait_timeout, "How long to wait for a leader and for the nodes")
       ->capture_default_str()
       ->type_name("DURATION");
-  command.add_flag("--if-exists", options.if_exists, "Succeed if the server's hostname does not resolve yet");
+  command.add_flag("--if-exists", options.allow_missing_cluster, "Succeed if the server's hostname does not resolve yet");
   command.add_flag("--as-cluster", options.use_cluster_secret,
                    "Use security.jwt_secret from a node's settings instead of logging in");
   command.add_option("--config", options.node.config_path, "The node's settings file (YAML; or CONFIG_PATH)")
@@ -66,19 +66,19 @@ Result<ClusterClient> ClusterClient::make(Session& session, const ClusterClientO
   if (!timeout) return usage_error(std::move(timeout).error());
   ClusterClient cluster(session, std::chrono::steady_clock::now() + *timeout);
   TRY(cluster.urls_, session.server_urls());
-  cluster.is_cluster_missing_ = options.if_exists && std::ranges::all_of(cluster.urls_, is_unknown_host);
+  cluster.is_cluster_missing_ = options.allow_missing_cluster && std::ranges::all_of(cluster.urls_, is_unknown_host);
   if (options.use_cluster_secret && !cluster.is_cluster_missing_) {  // the secret can be missing, too
-    TRY(cluster.secret_, load_jwt_secret(options.node));
+    TRY(cluster.cluster_secret_, load_jwt_secret(options.node));
   }
   return cluster;
 }
 
 Result<http::ClientResponse> ClusterClient::send(const http::ClientRequest& request) {
-  session_.server_option = urls_[failures_ % urls_.size()];
-  TRY(const std::string bearer, secret_.empty() ? session_.token() : Result<std::string>(issue_cluster_token(secret_)));
+  session_.server_option = urls_[failure_count_ % urls_.size()];
+  TRY(const std::string bearer, cluster_secret_.empty() ? session_.token() : Result<std::string>(issue_cluster_token(cluster_secret_)));
   auto response = session_.send_with_token(bearer, request);
   if (response && response->status >= 400) response = fail(session_.to_error(*response));
-  if (!response) ++failures_;
+  if (!response) ++failure_count_;
   return response;
 }
 

@@ -14,7 +14,7 @@ namespace cc::cli {
 struct ClusterClientOptions {
   std::string wait_timeout;
   NodeOptions node{};
-  bool use_cluster_secret = false, if_exists = false;
+  bool use_cluster_secret = false, allow_missing_cluster = false;
 };
 // Adds --wait, --if-exists, --as-cluster and --config. `options` must outlive the command.
 void add_cluster_client_options(CLI::App& command, ClusterClientOptions& options);
@@ -41,8 +41,8 @@ class ClusterClient {
   SteadyTime deadline_;
   std::vector<std::string> urls_;
   bool is_cluster_missing_ = false;
-  std::size_t failures_ = 0;
-  std::string secret_;  // empty: the login is used
+  std::size_t failure_count_ = 0;
+  std::string cluster_secret_;  // empty: the login is used
 };
 
 // Prints the result of a command whose cluster is absent.

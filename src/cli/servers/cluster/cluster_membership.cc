@@ -85,7 +85,7 @@ std::string format_join_instructions(const AddMemberRequest& member) {
 }
 
 Result<> add_member(Session& session, const MembershipOptions& options) {
-  TRY(AddMemberRequest member, parse_member(options.member));
+  TRY(AddMemberRequest member, parse_cluster_member(options.member));
   member.observer = options.observer;
   auto timeout = parse_duration(options.wait);
   if (!timeout) return usage_error(std::move(timeout).error());
@@ -130,7 +130,7 @@ Result<> remove_member(Session& session, const MembershipOptions& options) {
   if (!was_member && !before.cluster.stale) return session.print(before.json, nothing_to_do);
   if (session.dry_run) return session.print_dry_run(action);
   TRY(const NodeId node, NodeId::parse(options.node, "the node"));
-  TRY(const auto removed, session.call_optional(contract::kRemoveNode, {node}));
+  TRY(const auto removed, session.call_if_found(contract::kRemoveNode, {node}));
   if (!was_member && !removed) return session.print(before.json, nothing_to_do);
   boost::json::value cluster;
   if (removed) {

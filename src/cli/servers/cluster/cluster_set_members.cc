@@ -43,7 +43,7 @@ std::string describe_member_step(const MembershipStep& step) {
       return tr("make node {} an observer, which does not vote", node);
     case MembershipStep::Kind::remove:
       return tr("permanently remove node {} from the cluster", node);
-    case MembershipStep::Kind::transfer:
+    case MembershipStep::Kind::transfer_leadership:
       return tr("transfer leadership to node {}", node);
     case MembershipStep::Kind::wait:
     case MembershipStep::Kind::done:
@@ -57,7 +57,7 @@ http::ClientRequest build_step_request(const MembershipStep& step) {
   const NodeId& node = step.member.node;
   if (step.kind == MembershipStep::Kind::add) return api_client::make_request(contract::kAddNode, step.member);
   if (step.kind == MembershipStep::Kind::remove) return api_client::make_request(contract::kRemoveNode, {node});
-  if (step.kind == MembershipStep::Kind::transfer) return api_client::make_request(contract::kTransferLeadership, {node});
+  if (step.kind == MembershipStep::Kind::transfer_leadership) return api_client::make_request(contract::kTransferLeadership, {node});
   return api_client::make_request(contract::kChangeNode,
                             {node, step.kind == MembershipStep::Kind::promote ? "voter" : "observer"});
 }
@@ -65,7 +65,7 @@ http::ClientRequest build_step_request(const MembershipStep& step) {
 // Returns whether the members are as wanted. `steps` gets the change that was made.
 Result<bool> execute_next_step(ClusterClient& cluster, const DesiredMembership& desired, std::vector<std::string>& steps) {
   TRY(const contract::ClusterStatus state, read_members(cluster));
-  const MembershipStep step = plan_next_step(state, desired);
+  const MembershipStep step = plan_next_membership_step(state, desired);
   if (step.kind == MembershipStep::Kind::done) return true;
   if (step.kind == MembershipStep::Kind::wait) return fail(Code::unavailable, step.wait_reason);
   if (const auto changed = cluster.send(build_step_request(step)); !changed) {
@@ -78,18 +78,18 @@ Result<bool> execute_next_step(ClusterClient& cluster, const DesiredMembership& 
   steps.push_back(describe_member_step(step));
   // A removed node cannot be asked again.
   return step.kind == MembershipStep::Kind::remove && step.member.node == state.node_id &&
-         plan_next_step(simulate_step(state, step), desired).kind == MembershipStep::Kind::done;
+         plan_next_membership_step(simulate_membership_step(state, step), desired).kind == MembershipStep::Kind::done;
 }
 
 Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembership& desired) {
   TRY(contract::ClusterStatus state, read_members(cluster));
   boost::json::array steps;
   std::string text;
-  MembershipStep step = plan_next_step(state, desired);
-  for (; step.kind != MembershipStep::Kind::done && step.kind != MembershipStep::Kind::wait; step = plan_next_step(state, desired)) {
+  MembershipStep step = plan_next_membership_step(state, desired);
+  for (; step.kind != MembershipStep::Kind::done && step.kind != MembershipStep::Kind::wait; step = plan_next_membership_step(state, desired)) {
     steps.emplace_back(describe_member_step(step));
     text += tr("would {}\n", describe_member_step(step));
-    state = simulate_step(std::move(state), step);
+    state = simulate_membership_step(std::move(state), step);
   }
   if (!step.wait_reason.empty()) text += tr("would wait: {}\n", step.wait_reason);
   return session.print({{"dry_run", true}, {"steps", steps}, {"waits_for", step.wait_reason}},
@@ -99,7 +99,7 @@ Result<> print_plan(Session& session, ClusterClient& cluster, const DesiredMembe
 Result<> set_members(Session& session, const SetMembersOptions& options) {
   DesiredMembership desired{
       .removable_pattern = options.only.empty() ? "*" : options.only, .is_prepare_phase = options.prepare, .is_finish_phase = options.finish};
-  TRY(desired.members, parse_members(options.voters, options.observers));
+  TRY(desired.members, parse_cluster_members(options.voters, options.observers));
   if (trim(options.voters).empty() && options.only.empty())
     return usage_error(tr("specify the voters with --voters, or limit the command to other nodes with --only"));
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));

@@ -59,7 +59,7 @@ std::string format_members_table(const contract::ClusterStatus& cluster) {
     if (has_sites) row.insert(row.begin(), std::move(site));
     return row;
   };
-  Table table(with_site(translate_headers({"SITE"}).front(),
+  TextTable table(with_site(translate_headers({"SITE"}).front(),
                         translate_headers({"NODE", "ADDRESS", "MEMBERSHIP", "LEADER", "REACHABLE", "BEHIND"})));
   for (const contract::MemberInfo& member : members) {
     table.add_row(with_site(member.site.empty() ? "-" : member.site,
@@ -135,7 +135,7 @@ Result<> check_members(const std::vector<contract::MemberInfo>& members, bool (*
 }
 
 Result<> report_cluster_health(Session& session, const ClusterStatusOptions& options) {
-  TRY(const auto listed, parse_members(options.voters, ""));
+  TRY(const auto listed, parse_cluster_members(options.voters, ""));
   TRY(ClusterClient cluster, ClusterClient::make(session, options.client));
   if (cluster.is_cluster_missing()) return print_cluster_missing(session);
   const auto read = [&](const http::ClientRequest& request) -> Result<ClusterStatus> {
@@ -241,7 +241,7 @@ Result<> compare_checksums(Session& session, const std::vector<std::string>& ser
   const auto reached = static_cast<std::size_t>(std::ranges::count_if(results, is_reached));
   const bool identical = !different && reached == results.size();
   json::array nodes;
-  Table table(translate_headers({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
+  TextTable table(translate_headers({"NODE", "SERVER", "REVISION", "ENTRY", "CHECKSUM"}));
   std::string missing;
   for (const ChecksumResult& result : results) {
     if (!result.error) {

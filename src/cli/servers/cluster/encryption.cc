@@ -25,7 +25,7 @@ std::string format_encryption_status(const contract::EncryptionStatus& status) {
                    translate_term("key", use.state), use.content_count, use.value_count, use.credential_count, use.archived_count);
   }
   if (!status.archive_error.empty()) text += tr("the archive was not counted: {}\n", status.archive_error);
-  for (const contract::ObserverKeys& observer : status.observers) {
+  for (const contract::ObserverKeyStatus& observer : status.observers) {
     const std::string node = observer.node.text();
     if (observer.has_voter_key) {
       text += tr("observer {} has the voters' encryption key and can decrypt everything\n", node);

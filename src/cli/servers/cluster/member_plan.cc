@@ -71,12 +71,12 @@ MembershipStep guard_voter_removal(const contract::ClusterStatus& cluster, const
   }
   if (!voter.is_leader) return step;
   const contract::MemberInfo* const successor = std::ranges::min(in_sync, {}, &contract::MemberInfo::lag_entries);
-  return {.kind = MembershipStep::Kind::transfer, .member = {.node = successor->node}};
+  return {.kind = MembershipStep::Kind::transfer_leadership, .member = {.node = successor->node}};
 }
 
 }  // namespace
 
-Result<contract::AddMemberRequest> parse_member(const std::string& text) {
+Result<contract::AddMemberRequest> parse_cluster_member(const std::string& text) {
   const std::size_t at = text.find('@');
   const auto node = NodeId::parse(std::string_view(text).substr(0, at), "the node");
   const auto address = parse_host_and_port(at == std::string::npos ? "" : std::string_view(text).substr(at + 1));
@@ -89,13 +89,13 @@ Result<contract::AddMemberRequest> parse_member(const std::string& text) {
   return contract::AddMemberRequest{.node = *node, .address = text.substr(at + 1)};
 }
 
-Result<std::vector<contract::AddMemberRequest>> parse_members(std::string_view voters, std::string_view observers) {
+Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters, std::string_view observers) {
   std::vector<contract::AddMemberRequest> members;
   for (const bool observer : {false, true}) {
     const std::string_view list = trim(observer ? observers : voters);
     if (list.empty()) continue;
     for (const std::string_view text : split(list, ',')) {
-      TRY(contract::AddMemberRequest member, parse_member(std::string(trim(text))));
+      TRY(contract::AddMemberRequest member, parse_cluster_member(std::string(trim(text))));
       if (std::ranges::count(members, member.node, &contract::AddMemberRequest::node) > 0)
         return usage_error(tr("node {} is listed twice", member.node.text()));
       member.observer = observer;
@@ -124,7 +124,7 @@ std::string describe_sync_problem(const contract::MemberInfo& member) {
              : tr("node {} at {} is not responding to the leader", member.node.text(), member.address);
 }
 
-MembershipStep plan_next_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired) {
+MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired) {
   using Kind = MembershipStep::Kind;
   // New nodes vote only when they have caught up, so adding is always safe.
   for (const contract::AddMemberRequest& listed : desired.members) {
@@ -157,7 +157,7 @@ MembershipStep plan_next_step(const contract::ClusterStatus& cluster, const Desi
   return {};
 }
 
-contract::ClusterStatus simulate_step(contract::ClusterStatus cluster, const MembershipStep& step) {
+contract::ClusterStatus simulate_membership_step(contract::ClusterStatus cluster, const MembershipStep& step) {
   using Kind = MembershipStep::Kind;
   const NodeId& node = step.member.node;
   if (step.kind == Kind::add)
@@ -165,7 +165,7 @@ contract::ClusterStatus simulate_step(contract::ClusterStatus cluster, const Mem
   if (step.kind == Kind::remove) std::erase_if(cluster.members, [&](const auto& candidate) { return candidate.node == node; });
   const bool gets_vote = step.kind == Kind::promote || (step.kind == Kind::add && !step.member.observer);
   for (contract::MemberInfo& member : cluster.members) {
-    if (step.kind == Kind::transfer) member.is_leader = member.node == node;
+    if (step.kind == Kind::transfer_leadership) member.is_leader = member.node == node;
     if (member.node != node) continue;
     if (gets_vote) member.membership = "voter";
     if (step.kind == Kind::demote) member.membership = "observer";

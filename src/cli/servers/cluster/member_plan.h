@@ -12,9 +12,9 @@
 namespace cc::cli {
 
 // node-d@10.0.0.4:7848; a usage error for other text.
-Result<contract::AddMemberRequest> parse_member(const std::string& text);
+Result<contract::AddMemberRequest> parse_cluster_member(const std::string& text);
 // Parses two comma-separated lists of them, which may be empty. Returns a usage error if a node is listed twice.
-Result<std::vector<contract::AddMemberRequest>> parse_members(std::string_view voters, std::string_view observers);
+Result<std::vector<contract::AddMemberRequest>> parse_cluster_members(std::string_view voters, std::string_view observers);
 
 struct DesiredMembership {
   std::vector<contract::AddMemberRequest> members;
@@ -27,17 +27,17 @@ struct DesiredMembership {
 };
 
 struct MembershipStep {
-  enum class Kind { done, wait, add, promote, demote, remove, transfer };
+  enum class Kind { done, wait, add, promote, demote, remove, transfer_leadership };
   Kind kind = Kind::done;
   contract::AddMemberRequest member{};  // the address and `observer` only for add
   std::string wait_reason{};             // wait: a translated sentence
 };
 
 // `cluster`: up to date, and with what the leader knows of the members.
-MembershipStep plan_next_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired);
+MembershipStep plan_next_membership_step(const contract::ClusterStatus& cluster, const DesiredMembership& desired);
 
 // The group after the step, if new nodes catch up at once.
-contract::ClusterStatus simulate_step(contract::ClusterStatus cluster, const MembershipStep& step);
+contract::ClusterStatus simulate_membership_step(contract::ClusterStatus cluster, const MembershipStep& step);
 
 // Whether the member says that it is slow, stalled or left behind. That is also known without a leader.
 bool is_degraded(const contract::MemberInfo& member);

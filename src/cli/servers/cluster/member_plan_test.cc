@@ -40,11 +40,11 @@ std::vector<std::string> plan_all_steps(contract::ClusterStatus group, const Des
   const std::vector<std::string> names{"done", "wait", "add", "promote", "demote", "remove", "transfer"};
   std::vector<std::string> steps;
   for (;;) {
-    const MembershipStep step = plan_next_step(group, desired);
+    const MembershipStep step = plan_next_membership_step(group, desired);
     if (step.kind == MembershipStep::Kind::done) return steps;
     steps.push_back(fmt::format("{} {}{}", names.at(static_cast<std::size_t>(step.kind)), step.member.node, step.wait_reason));
     if (step.kind == MembershipStep::Kind::wait) return steps;
-    group = simulate_step(group, step);
+    group = simulate_membership_step(group, step);
   }
 }
 

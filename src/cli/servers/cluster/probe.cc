@@ -34,9 +34,9 @@ Result<> run_probe_round(std::vector<ProbeTarget>& servers, ProbeTarget& writer,
   std::vector<std::future<Result<ProbeClient::ReadResult>>> results;
   results.reserve(servers.size());
   for (ProbeTarget& server : servers)
-    results.push_back(std::async(std::launch::async, [&] { return server.reader.read(id, delay + timeout); }));
+    results.push_back(std::async(std::launch::async, [&] { return server.reader.read_probe(id, delay + timeout); }));
   std::this_thread::sleep_for(delay);
-  if (const Result<> written = writer.writer.write(id); !written) {
+  if (const Result<> written = writer.writer.write_probe(id); !written) {
     for (ProbeTarget& server : servers)
       server.reader.interrupt();
     return fail(errors::ProbeNotWritten{.url = writer.url, .cause = written.error()});
@@ -71,7 +71,7 @@ Result<> wait_for_projections(ProbeTarget& server, std::chrono::milliseconds tim
   const std::string id = random_id();
   std::optional<Revision> target_revision;
   for (;;) {
-    TRY(const ProbeClient::ReadResult result, server.reader.read(id));
+    TRY(const ProbeClient::ReadResult result, server.reader.read_probe(id));
     if (!target_revision) target_revision = result.revision;
     const auto describe_lag = [&](const std::optional<ProbeClient::ProjectionState>& projection) -> std::string {
       if (!projection) return "";
@@ -93,7 +93,7 @@ Result<std::vector<ProbeTarget>> make_probe_targets(Session& session, const std:
   TRY(const TlsFiles tls, session.tls_files());
   std::vector<ProbeTarget> servers;
   for (const std::string& url : urls) {
-    const http::ClientOptions options{.url = url, .ca_file = tls.ca_file, .cert_file = tls.cert_file, .key_file = tls.key_file};
+    const http::ClientOptions options{.url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file};
     TRY(ProbeClient writer, ProbeClient::make(options, jwt_secret));
     TRY(ProbeClient reader, ProbeClient::make(options, jwt_secret));
     servers.push_back({.url = url, .writer = std::move(writer), .reader = std::move(reader)});
@@ -117,7 +117,7 @@ Result<int> run_probes(Session& session, const NodeOptions& options) {
     return 1;
   }
   boost::json::array items;
-  Table table(translate_headers({"SERVER", "CLIENT ADDRESS"}));
+  TextTable table(translate_headers({"SERVER", "CLIENT ADDRESS"}));
   for (const ProbeTarget& server : servers) {
     items.push_back({{"server", server.url}, {"client_address", server.client_ip}});
     table.add_row({server.url, server.client_ip});

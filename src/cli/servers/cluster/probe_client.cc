@@ -35,14 +35,14 @@ Result<http::ClientResponse> ProbeClient::send(const http::ClientRequest& reques
   return response;
 }
 
-Result<> ProbeClient::write(const std::string& probe_id) {
+Result<> ProbeClient::write_probe(const std::string& probe_id) {
   http::ClientRequest request = make_probe_request(jwt_secret_, probe_id);
   request.method = "PUT";
   TRYV(send(request));
   return {};
 }
 
-Result<ProbeClient::ReadResult> ProbeClient::read(const std::string& probe_id, std::chrono::milliseconds timeout) {
+Result<ProbeClient::ReadResult> ProbeClient::read_probe(const std::string& probe_id, std::chrono::milliseconds timeout) {
   http::ClientRequest request = make_probe_request(jwt_secret_, probe_id);
   request.target += fmt::format("?wait={}ms", timeout.count());
   request.long_poll_timeout = timeout;

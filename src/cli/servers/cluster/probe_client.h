@@ -19,7 +19,7 @@ class ProbeClient {
   static Result<ProbeClient> make(http::ClientOptions options, std::string jwt_secret);
 
   // Returns when the probe is committed. `probe_id`: a new random_id(). Fails when a publish would fail.
-  Result<> write(const std::string& probe_id);
+  Result<> write_probe(const std::string& probe_id);
 
   // The archive or the edge copy, as the node sees it.
   struct ProjectionState {
@@ -34,7 +34,7 @@ class ProbeClient {
     std::optional<ProjectionState> archive, edge;
   };
   // Waits at most `timeout` for the probe. Like the read of a config, it needs no leader.
-  Result<ReadResult> read(const std::string& probe_id, std::chrono::milliseconds timeout = {});
+  Result<ReadResult> read_probe(const std::string& probe_id, std::chrono::milliseconds timeout = {});
 
   void interrupt() { client_.interrupt(); }  // see http::Client
 

@@ -66,7 +66,7 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
   const std::string password = random_password(20);
   TRY(const auto running, start_node(port, password));
   const std::string& url = running->url();
-  TRY(const LoadedExample example, load_example(url, password));
+  TRY(const DemoData example, seed_demo_data(url, password));
   const Path env_file = std::filesystem::absolute(running->directory() / "env");
   TRYV(write_file(env_file,
                   fmt::format("export CONFIG_CENTER_SERVER={} CONFIG_CENTER_TOKEN={}\n", url, example.demo_user_token),

@@ -119,7 +119,7 @@ Result<> send_steps(Logins& logins, const boost::json::array& steps) {
 
 }  // namespace
 
-Result<LoadedExample> load_example(const std::string& url, const std::string& password) {
+Result<DemoData> seed_demo_data(const std::string& url, const std::string& password) {
   TRY(const std::string definition, read_example_file("example.json"));
   boost::json::value example = boost::json::parse(definition);
   TRYV(inline_files(example));
@@ -134,13 +134,13 @@ Result<LoadedExample> load_example(const std::string& url, const std::string& pa
   TRYV(send_steps(logins, example.at("steps").as_array()));
 
   const std::string reviewer = get_string(example, "reviewer");
-  LoadedExample loaded{.demo_user_token = logins.at(kDemoUser).token,
+  DemoData loaded{.demo_user_token = logins.at(kDemoUser).token,
                        .reviewer = reviewer,
                        .reviewer_token = logins.at(reviewer).token,
                        .instances = {}};
-  std::map<std::string, std::string> refusal_rules;
+  std::map<std::string, std::string> refusal_reason_by_substring;
   for (const auto& member : example.at("refuses").as_object())
-    refusal_rules.emplace(std::string(member.key()), std::string(member.value().as_string()));
+    refusal_reason_by_substring.emplace(std::string(member.key()), std::string(member.value().as_string()));
   for (const boost::json::value& group : example.at("instances").as_array()) {
     const std::string application = get_string(group, "application"), environment = get_string(group, "environment");
     TRY(const auto key,
@@ -148,7 +148,7 @@ Result<LoadedExample> load_example(const std::string& url, const std::string& pa
                      {.application = application, .environment = environment, .description = "Instances of the demo"}));
     for (std::int64_t number = 1; number <= group.at("count").as_int64(); ++number) {
       loaded.instances.push_back(
-          {fmt::format("{}-{}", get_string(group, "name"), number), environment, key.token, refusal_rules});
+          {fmt::format("{}-{}", get_string(group, "name"), number), environment, key.token, refusal_reason_by_substring});
     }
   }
   return loaded;

@@ -11,17 +11,17 @@ namespace cc::cli::demo {
 
 inline constexpr const char* kDemoUser = "admin";
 
-struct ExampleInstance {
+struct DemoInstance {
   std::string name, environment, access_key;
-  std::map<std::string, std::string> refusal_rules;  // a text in a config → the reason for which it refuses that config
+  std::map<std::string, std::string> refusal_reason_by_substring;  // a text in a config → the reason for which it refuses that config
 };
 
-struct LoadedExample {
+struct DemoData {
   std::string demo_user_token, reviewer, reviewer_token;
-  std::vector<ExampleInstance> instances;
+  std::vector<DemoInstance> instances;
 };
 
 // Loads it into the new node at `url`. `password` is that of kDemoUser, and becomes that of the other users.
-Result<LoadedExample> load_example(const std::string& url, const std::string& password);
+Result<DemoData> seed_demo_data(const std::string& url, const std::string& password);
 
 }  // namespace cc::cli::demo

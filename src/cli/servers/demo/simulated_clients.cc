@@ -29,17 +29,17 @@ struct ReceivedConfig {
 };
 
 struct SimulatedInstance {
-  ExampleInstance spec;
+  DemoInstance spec;
   http::Client server;
   Revision revision = 0;
   std::map<std::string, ReceivedConfig> configs{};  // by key
 };
 
-ReceivedConfig evaluate_config(const ExampleInstance& instance, const std::string& address,
+ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& address,
                             const http::ClientResponse& config) {
   ReceivedConfig received{.etag = std::string(config.header("ETag")),
                           .revision = parse_uint(config.header("X-Config-Revision"), "revision").value_or(0)};
-  for (const auto& [text, reason] : instance.refusal_rules)
+  for (const auto& [text, reason] : instance.refusal_reason_by_substring)
     if (config.body.contains(text)) received.refusal = reason;
   const std::string_view gray = config.header("X-Config-Gray");
   if (!received.refusal.empty()) {
@@ -81,7 +81,7 @@ Result<> poll_changes(SimulatedInstance& instance, const EventCallback& on_event
       continue;  // the next watch tells of its deletion
     }
     TRYV(api_client::call(instance.server, contract::kReportInstance,
-                      {.state = received.refusal.empty() ? ReportedState::applied : ReportedState::refused,
+                      {.state = received.refusal.empty() ? ReportedApplyState::applied : ReportedApplyState::refused,
                        .reason = received.refusal,
                        .configs = {{.address = address, .revision = received.revision}}}));
   }
@@ -126,7 +126,7 @@ std::jthread start_actor_loop(Actor actor, Result<> (*step)(Actor&, const EventC
 
 }  // namespace
 
-Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const LoadedExample& example,
+Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& example,
                                                const EventCallback& on_event) {
   using std::chrono::seconds;
   std::vector<std::jthread> threads;
@@ -136,7 +136,7 @@ Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url
   TRY(http::Client reviewer_client, http::Client::create(options));
   threads.push_back(start_actor_loop(SimulatedReviewer{example.reviewer, std::move(reviewer_client)},
                                 approve_demo_requests, seconds(2), on_event));
-  for (const ExampleInstance& spec : example.instances) {
+  for (const DemoInstance& spec : example.instances) {
     options.bearer_token = spec.access_key;
     options.headers = {{"X-Config-Instance", spec.name}, {"User-Agent", "demo"}};
     TRY(http::Client instance_client, http::Client::create(options));

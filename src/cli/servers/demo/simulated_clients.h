@@ -17,7 +17,7 @@ using EventCallback = std::function<void(const std::string& message)>;
 // Starts the instances, which watch, read and report on all that their access keys permit, and the reviewer, who
 // approves the change requests of kDemoUser. Returns when each instance has its configs. Destroying a thread stops its
 // actor.
-Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const LoadedExample& example,
+Result<std::vector<std::jthread>> start_simulated_clients(const std::string& url, const DemoData& example,
                                                const EventCallback& on_event);
 
 }  // namespace cc::cli::demo

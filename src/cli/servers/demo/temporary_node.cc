@@ -32,9 +32,9 @@ node::SettingSources isolated_settings(const Path& directory, std::uint16_t port
                     {"log.level", "error"},
                     {"log.format", "text"}},
           .get_env = [password](const char* name) -> const char* {
-            return std::string_view(name) == node::InitialAdminPassword::kVariable ? password.c_str() : nullptr;
+            return std::string_view(name) == node::InitialAdminPassword::kEnvVariable ? password.c_str() : nullptr;
           },
-          .all_variables = {}};
+          .environment_variables = {}};
 }
 
 [[noreturn]] void remove_and_exit(const Path& directory) {
@@ -81,18 +81,18 @@ Result<std::unique_ptr<TemporaryNode>> TemporaryNode::start(std::uint16_t port, 
   int fds[2];
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, fds) != 0)
     return node_start_error(std::system_category().message(errno));
-  instance->socket_ = fds[0];
-  instance->child_ = ::fork();
-  if (instance->child_ == 0) {
+  instance->socket_fd_ = fds[0];
+  instance->child_pid_ = ::fork();
+  if (instance->child_pid_ == 0) {
     ::close(fds[0]);
     run_child(fds[1], instance->directory(), settings);
   }
   const int fork_error = errno;
   ::close(fds[1]);
-  if (instance->child_ < 0) return node_start_error(std::system_category().message(fork_error));
+  if (instance->child_pid_ < 0) return node_start_error(std::system_category().message(fork_error));
 
   std::string message(4096, '\0');
-  const ssize_t size = ::read(instance->socket_, message.data(), message.size());
+  const ssize_t size = ::read(instance->socket_fd_, message.data(), message.size());
   if (size < 0) return node_start_error(std::system_category().message(errno));
   if (size == 0) return node_start_error(tr("the node exited"));
   message.resize(static_cast<std::size_t>(size));
@@ -102,12 +102,12 @@ Result<std::unique_ptr<TemporaryNode>> TemporaryNode::start(std::uint16_t port, 
 }
 
 TemporaryNode::~TemporaryNode() {
-  if (child_ > 0) {
-    ::kill(child_, SIGKILL);
-    while (::waitpid(child_, nullptr, 0) < 0 && errno == EINTR) {
+  if (child_pid_ > 0) {
+    ::kill(child_pid_, SIGKILL);
+    while (::waitpid(child_pid_, nullptr, 0) < 0 && errno == EINTR) {
     }
   }
-  if (socket_ >= 0) ::close(socket_);
+  if (socket_fd_ >= 0) ::close(socket_fd_);
 }
 
 }  // namespace cc::cli::demo

@@ -27,12 +27,12 @@ class TemporaryNode {
 
   const Path& directory() const { return directory_.path(); }
   const std::string& url() const { return url_; }
-  int exit_fd() const { return socket_; }  // a file descriptor
+  int exit_fd() const { return socket_fd_; }  // a file descriptor
 
  private:
   TempDirectory directory_;
-  pid_t child_ = -1;
-  int socket_ = -1;  // to the child, which sends its URL or an error. Each side sees the end of the other one
+  pid_t child_pid_ = -1;
+  int socket_fd_ = -1;  // to the child, which sends its URL or an error. Each side sees the end of the other one
   std::string url_;
 };
 

@@ -73,14 +73,14 @@ std::vector<deploy::CheckResult> check_grafana_source(const deploy::HostPool& ho
 
 Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
-  TRY(const deploy::LocalFiles local, load_local_files(Path(options.file).parent_path(), topology));
+  TRY(const deploy::LocalFileContents local, load_local_files(Path(options.file).parent_path(), topology));
   deploy::ProgramRelease release;
   if (!options.package.empty()) {
     const SystemClock clock;
     TRY(release, deploy::inspect_package(options.package, {clock, clock.now() + kRepairTimeout}));
   }
   const std::vector<deploy::CheckResult> findings = run_preflight_checks(topology, local, release, options.fix);
-  return print_findings(session, findings, options.show_passed);
+  return print_check_results(session, findings, options.show_passed);
 }
 
 }  // namespace
@@ -100,12 +100,12 @@ Result<> check_host_compatibility(Session& session, const deploy::Topology& topo
   for (const deploy::Host& host : topology.hosts)
     std::ranges::move(deploy::check_system(topology, host, found, release), std::back_inserter(findings));
   if (std::ranges::count(findings, deploy::Verdict::fail, &deploy::CheckResult::verdict) == 0) return {};
-  return print_findings(session, findings, false);
+  return print_check_results(session, findings, false);
 }
 
-std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology, const deploy::LocalFiles& local_files,
-                                           const deploy::ProgramRelease& release, bool fix) {
-  const std::vector<Result<deploy::HostFacts>> facts = gather_all_facts(topology, fix);
+std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& topology, const deploy::LocalFileContents& local_files,
+                                           const deploy::ProgramRelease& release, bool apply_fixes) {
+  const std::vector<Result<deploy::HostFacts>> facts = gather_all_facts(topology, apply_fixes);
   std::map<std::string, deploy::HostFacts> found;
   for (std::size_t i = 0; i < facts.size(); ++i)
     if (facts[i]) found.emplace(topology.hosts[i].name, *facts[i]);
@@ -125,7 +125,7 @@ std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& to
     const deploy::Host& host = topology.hosts[i];
     if (!facts[i]) {
       results.push_back({.host = host.name,
-                     .check = errors::CheckConnection{},
+                     .check_name = errors::CheckConnection{},
                      .verdict = deploy::Verdict::fail,
                      .message = facts[i].error()});
       continue;
@@ -134,7 +134,7 @@ std::vector<deploy::CheckResult> run_preflight_checks(const deploy::Topology& to
     std::ranges::move(deploy::check_host(topology, host, *facts[i]), std::back_inserter(results));
     std::ranges::move(deploy::check_network(topology, host, network), std::back_inserter(results));
     std::ranges::move(deploy::check_external_servers(hosts, host, local_files, program), std::back_inserter(results));
-    if (topology.grafana && topology.grafana->host == host.name && facts[i]->has_root)
+    if (topology.grafana && topology.grafana->host == host.name && facts[i]->has_root_access)
       std::ranges::move(check_grafana_source(hosts), std::back_inserter(results));
   }
   return results;

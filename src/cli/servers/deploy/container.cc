@@ -48,7 +48,7 @@ Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory
     out.written.push_back(path.string());
     if (dry_run) continue;
     TRYV(make_directories(path.parent_path()));
-    if (file.secret) {
+    if (file.is_secret) {
       std::filesystem::permissions(path.parent_path(), std::filesystem::perms::owner_all, error);
       if (error)
         return fail(Code::internal, tr("cannot write {}: {}", path.parent_path().string(), error.message()));
@@ -60,7 +60,7 @@ Result<WrittenFiles> write_rendered_files(const std::filesystem::path& directory
 
 Result<> run_container_write(Session& session, const std::string& topology_file, const std::string& directory) {
   TRY(const deploy::Topology topology, load_container_topology(topology_file));
-  TRY(const deploy::LocalFiles local, load_local_files(Path(topology_file).parent_path(), topology));
+  TRY(const deploy::LocalFileContents local, load_local_files(Path(topology_file).parent_path(), topology));
   TRY(const WrittenFiles result, write_rendered_files(directory, deploy::render_container_files(topology, CC_VERSION, local), session.dry_run));
   const boost::json::value output{{"dry_run", session.dry_run},
                                   {"written", boost::json::array(result.written.begin(), result.written.end())},

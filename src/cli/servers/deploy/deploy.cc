@@ -33,7 +33,7 @@ struct DeployOptions {
   std::string file = "topology.yaml";
   DeploymentRequest deployment;
   std::vector<std::string> skipped_sites;
-  RotationOptions rotation;
+  SecretRotationOptions rotation;
   bool no_undo = false, no_verify = false, no_check = false, no_backup = false, build = false;
 };
 
@@ -63,11 +63,11 @@ Result<std::string> build_package() {
 
 Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file, options.skipped_sites));
-  TRY(const deploy::ProgramRelease release, resolve_release(installation, options.deployment.package));
+  TRY(const deploy::ProgramRelease release, resolve_program_release(installation, options.deployment.package_path));
   TRYV(check_host_compatibility(session, installation.topology, release));
   const deploy::Stages stages =
-      build_stages(installation, release, {.number = installation.records.next_number()}, options.deployment, {});
-  TRY(const std::vector<deploy::StepResult> outcomes, plan_stages(installation, stages));
+      build_deployment_stages(installation, release, {.number = installation.history.next_run_number()}, options.deployment, {});
+  TRY(const std::vector<deploy::StepResult> outcomes, dry_run_stages(installation, stages));
   boost::json::array changes;
   std::string text;
   for (const deploy::Host& host : installation.topology.hosts) {
@@ -76,11 +76,11 @@ Result<> run_deploy_plan(Session& session, const DeployOptions& options) {
       if (outcome.host != host.name || outcome.state == State::unchanged) continue;
       if (first) text += fmt::format("{}{} ({})\n", text.empty() ? "" : "\n", host.name, host.address);
       first = false;
-      text += fmt::format("  {}\n", localize_phrase(outcome.step));
+      text += fmt::format("  {}\n", localize_phrase(outcome.step_name));
       const std::string message = localize_phrase(outcome.message);
       for (const std::string_view line : split(message, '\n'))
         text += fmt::format("      {}\n", line);
-      changes.push_back(step_outcome_to_json(outcome));
+      changes.push_back(step_result_to_json(outcome));
     }
   }
   const std::size_t count = changes.size();
@@ -104,7 +104,7 @@ std::string client_url(const deploy::Topology& site) {
 Result<> print_client_options(const Session& session, const Installation& installation) {
   const deploy::Topology& topology = installation.topology;
   if (session.output_format != OutputFormat::table || !topology.security.tls.enabled) return {};
-  const std::string ca_file = (installation.directory / topology.security.secrets_dir / "tls/ca.pem").string();
+  const std::string ca_file = (installation.topology_dir / topology.security.secrets_dir / "tls/ca.pem").string();
   std::string text = tr("options for clients: --server {} --ca-file {}\n", client_url(topology), ca_file);
   for (const deploy::Site& site : topology.sites)
     text += tr("  in the site {}: --server {}\n", site.name,
@@ -116,7 +116,7 @@ Result<> run_deploy_apply(Session& session, DeployOptions options) {
   const auto open = [&] { return open_reachable_installation(session, options.file, options.skipped_sites); };
   if (!options.rotation.secret_names.empty()) {
     TRY(const Installation installation, open());
-    TRYV(start_rotation(installation, options.rotation));
+    TRYV(start_secret_rotation(installation, options.rotation));
   }
   options.deployment.undo_on_failure = !options.no_undo;
   options.deployment.verify = false;
@@ -125,10 +125,10 @@ Result<> run_deploy_apply(Session& session, DeployOptions options) {
   while (true) {  // once for each phase of a rotation
     TRY(const Installation installation, open());
     if (std::exchange(options.build, false)) {
-      TRY(options.deployment.package, build_package());
+      TRY(options.deployment.package_path, build_package());
     }
     TRYV(deploy_installation(session, installation, options.deployment));
-    TRY(const bool redeploy, advance_rotation(session, installation, options.rotation));
+    TRY(const bool redeploy, advance_secret_rotation(session, installation, options.rotation));
     if (redeploy) continue;
     if (!options.no_verify) TRYV(verify_installation(session, installation));
     return print_client_options(session, installation);
@@ -144,7 +144,7 @@ void add_skip_site_option(CLI::App& command, DeployOptions& options) {
 
 CLI::Option* add_package_option(CLI::App& command, DeployOptions& options) {
   return command
-      .add_option("--package", options.deployment.package,
+      .add_option("--package", options.deployment.package_path,
                   "The .deb or .tar.gz built by script/package; default: the installed release")
       ->check(CLI::ExistingFile)
       ->type_name("FILE");

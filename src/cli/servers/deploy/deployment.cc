@@ -27,36 +27,36 @@ struct DeploymentOptions {
 
 Result<> list_deployments(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  TRY(const auto records, installation.records.list());
+  TRY(const auto records, installation.history.list());
   boost::json::array items;
-  Table table(translate_headers({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
+  TextTable table(translate_headers({"NUMBER", "OPERATION", "RELEASE", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::DeploymentRecord& record : records) {
     items.push_back(deployment_to_json(record));
-    table.add_row(make_row(record.number, record.operation, record.release, record.started_at, record.user, record.step_results.size(),
-                    translate_term("result", record.result)));
+    table.add_row(make_row(record.run_number, record.operation, record.release_name, record.started_at, record.user, record.step_results.size(),
+                    translate_term("result", record.outcome)));
   }
   return session.print_table(items, table, tr("no deployments; to start: config-center deploy plan"));
 }
 
 Result<> show_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
-  TRY(const deploy::DeploymentRecord record, installation.records.get(options.number));
+  TRY(const deploy::DeploymentRecord record, installation.history.get(options.number));
   boost::json::object output = deployment_to_json(record);
   boost::json::array steps;
-  Table table(translate_headers({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
+  TextTable table(translate_headers({"HOST", "STEP", "STATE", "SECONDS", "MESSAGE"}));
   for (const deploy::StepResult& outcome : record.step_results) {
     const std::string seconds = fmt::format("{:.1f}", std::chrono::duration<double>(outcome.elapsed).count());
-    table.add_row({outcome.host, localize_phrase(outcome.step),
+    table.add_row({outcome.host, localize_phrase(outcome.step_name),
                translate_term("step", std::string(deploy::to_string(outcome.state))), seconds,
                localize_phrase(outcome.message)});
-    steps.push_back(step_outcome_to_json(outcome));
+    steps.push_back(step_result_to_json(outcome));
   }
   output["steps"] = std::move(steps);
-  output["topology"] = installation.records.topology_path(record.number).string();
+  output["topology"] = installation.history.topology_path(record.run_number).string();
   return session.print(output, [&] {
-    return tr("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.number, record.release,
-                      record.user, format_display_time(record.started_at), translate_term("result", record.result),
-                      installation.records.topology_path(record.number).string(), table.render());
+    return tr("{} {} of {}, by {}, {}: {}\ntopology: {}\n\n{}", record.operation, record.run_number, record.release_name,
+                      record.user, format_display_time(record.started_at), translate_term("result", record.outcome),
+                      installation.history.topology_path(record.run_number).string(), table.render());
   });
 }
 
@@ -76,13 +76,13 @@ Result<> run_deploy_unlock(Session& session, const DeploymentOptions& options) {
 
 // Finds the backup with the data that the release of `target` has left.
 Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installation, const deploy::DeploymentRecord& target) {
-  TRY(const auto records, installation.records.list());
+  TRY(const auto records, installation.history.list());
   Result<deploy::RemoteBackup> found =
       fail(Code::not_found,
            tr("no release other than {} was deployed after {}: there is no backup, and none is needed",
-                      target.release, target.number));
+                      target.release_name, target.run_number));
   for (const std::uint64_t run : deploy::rollback_backup_runs(records, target)) {
-    found = deploy::find_backup(installation.hosts(), run);
+    found = deploy::find_backup(installation.make_host_pool(), run);
     if (found) break;
   }
   return found;
@@ -90,23 +90,23 @@ Result<deploy::RemoteBackup> find_rollback_backup(const Installation& installati
 
 Result<std::string> describe_lost_changes(const Installation& installation, const deploy::RemoteBackup& backup) {
   const WaitIndicator waiting(tr("finding the changes since the backup"));
-  return deploy::describe_changes_since(installation.hosts(), backup);
+  return deploy::describe_changes_since(installation.make_host_pool(), backup);
 }
 
 Result<> roll_back_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const Installation current, open_installation(options.file));
   deploy::DeploymentRecord target;
   if (options.number != 0) {
-    TRY(target, current.records.get(options.number));
+    TRY(target, current.history.get(options.number));
   } else {
-    TRY(const deploy::DeploymentRecord latest, current.records.last_successful());
-    TRY(target, current.records.last_successful(latest.fingerprint));
+    TRY(const deploy::DeploymentRecord latest, current.history.last_successful());
+    TRY(target, current.history.last_successful(latest.fingerprint));
   }
-  TRY(std::string text, read_file(current.records.topology_path(target.number)));
-  TRY(Installation previous, with_topology(current, current.records.topology_path(target.number).string(), std::move(text)));
+  TRY(std::string text, read_file(current.history.topology_path(target.run_number)));
+  TRY(Installation previous, copy_with_topology(current, current.history.topology_path(target.run_number).string(), std::move(text)));
   TRYV(skip_unreachable_sites(session, previous));
   DeploymentRequest deployment{
-      .name = fmt::format("rollback to {}", target.number), .release = target.release, .undo_on_failure = !options.no_undo};
+      .operation_name = fmt::format("rollback to {}", target.run_number), .release_name = target.release_name, .undo_on_failure = !options.no_undo};
   std::string data = tr("the data stays unchanged");
   if (options.restore_data) {
     deployment.create_backup = false;  // the current release may be broken; instead, each node keeps its old data
@@ -119,7 +119,7 @@ Result<> roll_back_deployment(Session& session, const DeploymentOptions& options
         deployment.backup_to_restore->name, deployment.backup_to_restore->host);
   }
   TRYV(session.confirm(tr("roll back to deployment {} ({}, {}): settings and program are restored, {}",
-                                  target.number, target.release, format_display_time(target.started_at), data)));
+                                  target.run_number, target.release_name, format_display_time(target.started_at), data)));
   return deploy_installation(session, previous, deployment);
 }
 
@@ -131,28 +131,28 @@ Result<> run_deploy_backup(Session& session, const DeploymentOptions& options) {
   std::optional<deploy::FetchedBackup> fetched;
   {
     const WaitIndicator waiting(tr("creating and verifying a backup"));
-    TRY(fetched, deploy::create_and_fetch_backup(installation.hosts(), options.directory));
+    TRY(fetched, deploy::create_and_fetch_backup(installation.make_host_pool(), options.directory));
   }
-  const std::uint64_t bytes = std::filesystem::file_size(fetched->file, error);
-  return session.print({{"file", fetched->file.string()},
+  const std::uint64_t bytes = std::filesystem::file_size(fetched->local_path, error);
+  return session.print({{"file", fetched->local_path.string()},
                         {"name", fetched->backup.name},
                         {"host", fetched->backup.host},
                         {"revision", fetched->backup.revision},
                         {"bytes", bytes}},
                        [&] {
-                         return tr("{}: {}, revision {}, created and verified on {}\n", fetched->file.string(),
+                         return tr("{}: {}, revision {}, created and verified on {}\n", fetched->local_path.string(),
                                            format_size(bytes), fetched->backup.revision, fetched->backup.host);
                        });
 }
 
 Result<> restore_deployment(Session& session, const DeploymentOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file));
-  TRY(const deploy::DeploymentRecord last, installation.records.last_successful());
-  const deploy::HostPool hosts = installation.hosts();
-  DeploymentRequest deployment{.name = "restore", .release = last.release, .undo_on_failure = !options.no_undo};
+  TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
+  const deploy::HostPool hosts = installation.make_host_pool();
+  DeploymentRequest deployment{.operation_name = "restore", .release_name = last.release_name, .undo_on_failure = !options.no_undo};
   {
     const WaitIndicator waiting(tr("uploading and verifying the backup"));
-    TRY(deployment.backup_to_restore, deploy::upload_backup(hosts, options.backup, installation.records.next_number()));
+    TRY(deployment.backup_to_restore, deploy::upload_backup(hosts, options.backup, installation.history.next_run_number()));
   }
   deployment.backup_to_restore->from_other_installation = options.from_other_installation;
   std::string lost = tr(

@@ -6,22 +6,22 @@
 
 namespace cc::cli {
 
-boost::json::object step_outcome_to_json(const deploy::StepResult& outcome) {
-  return {{"stage", outcome.stage},
-          {"host", outcome.host},
-          {"step", deploy::to_english(outcome.step)},
-          {"state", deploy::to_string(outcome.state)},
-          {"message", deploy::to_english(outcome.message)}};
+boost::json::object step_result_to_json(const deploy::StepResult& result) {
+  return {{"stage", result.stage_name},
+          {"host", result.host},
+          {"step", deploy::to_english(result.step_name)},
+          {"state", deploy::to_string(result.state)},
+          {"message", deploy::to_english(result.message)}};
 }
 
 boost::json::object deployment_to_json(const deploy::DeploymentRecord& record) {
-  return {{"number", record.number},
+  return {{"number", record.run_number},
           {"operation", record.operation},
-          {"release", record.release},
+          {"release", record.release_name},
           {"who", record.user},
-          {"began", format_time(record.started_at)},
+          {"began", format_timestamp(record.started_at)},
           {"seconds", std::chrono::duration<double>(record.finished_at - record.started_at).count()},
-          {"result", record.result},
+          {"result", record.outcome},
           {"steps", record.step_results.size()}};
 }
 

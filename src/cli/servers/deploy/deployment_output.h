@@ -8,7 +8,7 @@
 
 namespace cc::cli {
 
-boost::json::object step_outcome_to_json(const deploy::StepResult& outcome);
+boost::json::object step_result_to_json(const deploy::StepResult& result);
 // Without the steps, only their number.
 boost::json::object deployment_to_json(const deploy::DeploymentRecord& record);
 

@@ -21,11 +21,11 @@ struct FailoverOptions {
 };
 
 deploy::DesiredState make_desired_state(const Installation& installation, const deploy::ProgramRelease& release) {
-  const auto records = installation.records.list();  // if they cannot be read, execute_operation() fails before any step
+  const auto records = installation.history.list();  // if they cannot be read, execute_deploy_operation() fails before any step
   return {.topology = installation.topology,
           .secrets = installation.secrets,
           .release = release,
-          .run = {.number = installation.records.next_number()},
+          .run = {.number = installation.history.next_run_number()},
           .last_restore_run = records ? deploy::last_restore_run(*records) : 0};
 }
 
@@ -34,23 +34,23 @@ Result<> move_database(Session& session, const FailoverOptions& options, const I
   TRYV(validate_host_names(before.topology, options.move_to));
   if (const std::string& primary = before.topology.database->primary; deploy::is_host_listed(primary, options.move_to))
     return usage_error(tr("{} is the primary now: move the database to other hosts", primary));
-  if (const auto last = before.records.last_successful(); !last) return fail(last.error());
+  if (const auto last = before.history.last_successful(); !last) return fail(last.error());
   TRY(const std::string text, deploy::set_database_hosts(before.topology_yaml, before.topology, options.move_to));
-  TRY(const Installation after, with_topology(before, options.file, text));
-  TRY(const deploy::ProgramRelease release, resolve_release(before, ""));
+  TRY(const Installation after, copy_with_topology(before, options.file, text));
+  TRY(const deploy::ProgramRelease release, resolve_program_release(before, ""));
   TRYV(check_host_compatibility(session, after.topology, release));
   TRYV(
       session.confirm(tr("move the database from {} to {}; the old servers are stopped, and their data is kept",
                                  format_list(deploy::server_hosts(*before.topology.database)), format_list(options.move_to))));
   const deploy::DesiredState copied = make_desired_state(after, release);
-  TRYV(execute_operation(session, after, {.name = std::string(kMoveDatabaseOperation), .release = "", .topology_yaml = text, .is_full_deployment = false},
+  TRYV(execute_deploy_operation(session, after, {.name = std::string(kMoveDatabaseOperation), .release_name = "", .topology_yaml = text, .is_full_deployment = false},
                  copied.run, deploy::make_database_migration_stages(copied, before.topology)));
   // From here on, the new primary has the archive, and `deploy` completes the move.
   TRYV(write_output_file(options.file, text));
   TRY(const Installation moved, open_reachable_installation(session, options.file));
   const deploy::DesiredState used = make_desired_state(moved, release);
   const auto result =
-      execute_operation(session, moved, {.name = "failover database", .release = release.name, .topology_yaml = text, .undo_on_failure = false},
+      execute_deploy_operation(session, moved, {.name = "failover database", .release_name = release.name, .topology_yaml = text, .undo_on_failure = false},
                 used.run, deploy::make_database_cutover_stages(used));
   if (result) return verify_installation(session, moved);
   return fail(
@@ -69,21 +69,21 @@ Result<> failover_database(Session& session, const FailoverOptions& options) {
   std::string new_primary = options.new_primary;
   if (new_primary.empty()) {
     const WaitIndicator waiting(tr("finding the most up-to-date replica"));
-    TRY(new_primary, deploy::find_most_advanced_replica(before.hosts(), *before.topology.database));
+    TRY(new_primary, deploy::find_most_advanced_replica(before.make_host_pool(), *before.topology.database));
   }
   TRY(const std::string text, deploy::set_database_primary(before.topology_yaml, before.topology, new_primary));
-  TRY(Installation after, with_topology(before, options.file, text));
+  TRY(Installation after, copy_with_topology(before, options.file, text));
   TRYV(skip_unreachable_sites(session, after));
   TRYV(session.confirm(
       options.primary_lost ? tr("make {} the database primary and drop {}: changes that it did not replicate are lost",
                                 new_primary, old_primary)
                    : tr("stop {} and make {} the database primary", old_primary, new_primary)));
-  const auto last = before.records.last_successful();
+  const auto last = before.history.last_successful();
   if (!last) return fail(last.error());
-  const deploy::DesiredState desired = make_desired_state(after, deploy::installed_release(last->release));
-  TRYV(execute_operation(session, after,
+  const deploy::DesiredState desired = make_desired_state(after, deploy::installed_release(last->release_name));
+  TRYV(execute_deploy_operation(session, after,
                  {.name = "failover database",
-                  .release = last->release,
+                  .release_name = last->release_name,
                   .topology_yaml = text,
                   .undo_on_failure = false,
                   .lost_host = options.primary_lost ? old_primary : ""},
@@ -104,9 +104,9 @@ Result<> failover_cache(Session& session, const FailoverOptions& options) {
   if (!installation.topology.cache || installation.topology.cache->sentinels.empty())
     return usage_error(tr("the topology has no Sentinels, which a cache failover requires"));
   TRYV(session.confirm(tr("let the Sentinels promote another Redis to primary")));
-  const deploy::DeploymentRun run{.number = installation.records.next_number()};
-  return execute_operation(session, installation,
-                   {.name = "failover cache", .release = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
+  const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
+  return execute_deploy_operation(session, installation,
+                   {.name = "failover cache", .release_name = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
                    run, deploy::make_cache_failover_stages(installation.topology, installation.secrets, run));
 }
 

@@ -87,9 +87,9 @@ Result<> run_deploy_destroy(Session& session, const HostsOptions& options) {
     return usage_error(tr("the name of the installation is {}, not \"{}\": nothing was done", name, entered_name));
   deploy::Stages stages = deploy::make_stop_stages(deploy::list_services(installation.topology, installation.secrets));
   stages.push_back(deploy::make_uninstall_stage(installation.topology, options.keep_data));
-  TRYV(execute_operation(session, installation,
-                 {.name = "destroy", .release = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
-                 {.number = installation.records.next_number()}, stages));
+  TRYV(execute_deploy_operation(session, installation,
+                 {.name = "destroy", .release_name = "", .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
+                 {.number = installation.history.next_run_number()}, stages));
   if (options.keep_data) return {};
   if (session.output_format == OutputFormat::table && deploy::has_external_database(installation.topology))
     TRYV(write_stdout(tr("the external PostgreSQL still has the archive, in the schema config_center\n")));
@@ -109,7 +109,7 @@ std::string build_diagnostic_script(const Installation& installation, const depl
   const deploy::AppSpec& app = installation.topology.app;
   std::string files, units;
   for (const deploy::RenderedFile& file : deploy::render_host_files(installation.topology, installation.secrets, host))
-    if (!file.secret) files += file.path + "\n";
+    if (!file.is_secret) files += file.path + "\n";
   for (const deploy::SystemdService& service : deploy::list_services(installation.topology, installation.secrets))
     if (service.host == host.name) units += service.unit + " ";
   std::string script = deploy::make_host_script(
@@ -125,7 +125,7 @@ std::string build_diagnostic_script(const Installation& installation, const depl
 Result<> run_deploy_diagnose(Session& session, const HostsOptions& options) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const auto hosts, select_hosts(installation.topology, options.hosts));
-  std::string stamp = format_time(installation.clock.wall_time()).substr(0, 19);
+  std::string stamp = format_timestamp(installation.clock.wall_time()).substr(0, 19);
   std::erase_if(stamp, [](char c) { return c == '-' || c == ':'; });
   const std::string name = fmt::format("diagnosis-{}-{}", installation.topology.name, stamp);
   const Path target = options.output.empty() ? Path(name + ".tar.gz") : Path(options.output);
@@ -133,11 +133,11 @@ Result<> run_deploy_diagnose(Session& session, const HostsOptions& options) {
   const Path work_dir = temporary.path() / name;
   TRYV(make_directories(work_dir, 0700));
   const auto collect = [&]() -> Result<> {
-    TRY(const auto records, installation.records.list());
+    TRY(const auto records, installation.history.list());
     std::string output;
     for (const deploy::DeploymentRecord& record : records)
-      output += fmt::format("{} {} {} {} by {}: {}\n", record.number, format_time(record.started_at), record.operation,
-                            record.release, record.user, record.result);
+      output += fmt::format("{} {} {} {} by {}: {}\n", record.run_number, format_timestamp(record.started_at), record.operation,
+                            record.release_name, record.user, record.outcome);
     TRYV(write_file(work_dir / "deployments.txt", output, 0600));
     TRYV(write_file(work_dir / "topology.yaml", deploy::redact_secrets(installation.topology_yaml, installation.topology), 0600));
     ProgressBar progress(tr("querying"), hosts.size());

@@ -35,7 +35,7 @@ std::string operator_name() {
 }
 
 boost::json::object make_step_event(const deploy::StepResult& outcome) {
-  boost::json::object event = step_outcome_to_json(outcome);
+  boost::json::object event = step_result_to_json(outcome);
   event["took_ms"] = outcome.elapsed.count();
   return event;
 }
@@ -46,7 +46,7 @@ Result<> print_step_outcome(const Session& session, const deploy::StepResult& ou
   if (outcome.state == State::started) return {};
   std::string line =
       fmt::format("{:<10} {:<12} {}", translate_term("step", std::string(deploy::to_string(outcome.state))), outcome.host,
-                  localize_phrase(outcome.step));
+                  localize_phrase(outcome.step_name));
   if (outcome.elapsed >= 100ms) line += fmt::format("  ({:.1f} s)", std::chrono::duration<double>(outcome.elapsed).count());
   if (const std::string message = localize_phrase(outcome.message); !message.empty()) {
     for (const std::string_view part : split(message, '\n'))
@@ -74,8 +74,8 @@ Result<deploy::ProgramRelease> find_release(const Installation& installation, co
   if (!package.empty())
     return deploy::inspect_package(package, {installation.clock, installation.clock.now() + kPackageTimeout});
   if (!release.empty()) return deployed_release(installation, release);
-  const auto last = installation.records.last_successful();
-  if (last && !last->release.empty()) return deployed_release(installation, last->release);
+  const auto last = installation.history.last_successful();
+  if (last && !last->release_name.empty()) return deployed_release(installation, last->release_name);
   return usage_error(
       tr("this is the first deployment: specify the package from script/package with --package"));
 }
@@ -95,7 +95,7 @@ std::string describe_execution_failure(const deploy::ExecutionResult& result, bo
   for (const deploy::StepResult& outcome : result.step_results) {
     if (outcome.state == State::failed && reason.empty()) {
       const std::string message = localize_phrase(outcome.message);
-      reason = tr("{}, {}: {}", outcome.host, localize_phrase(outcome.step), message.substr(0, message.find('\n')));
+      reason = tr("{}, {}: {}", outcome.host, localize_phrase(outcome.step_name), message.substr(0, message.find('\n')));
     }
     undone = undone || outcome.state == State::undone;
     undo_failed = undo_failed || outcome.state == State::undo_failed;
@@ -111,7 +111,7 @@ std::string describe_execution_failure(const deploy::ExecutionResult& result, bo
 
 }  // namespace
 
-deploy::HostPool Installation::hosts() const {
+deploy::HostPool Installation::make_host_pool() const {
   return {.topology = topology,
           .connect = [this](const deploy::Host& host) { return deploy::connect_to_host(topology, host); },
           .clock = clock};
@@ -129,29 +129,29 @@ Result<Installation> open_installation(const std::string& topology_file) {
   TRY(deploy::Secrets secrets, load_or_create_secrets(Path(topology_file).parent_path(), topology));
   return Installation{.topology = std::move(topology),
                       .topology_yaml = std::move(text),
-                      .directory = Path(topology_file).parent_path(),
+                      .topology_dir = Path(topology_file).parent_path(),
                       .secrets = std::move(secrets),
-                      .records = records,
+                      .history = records,
                       .node_ids = std::move(node_ids),
                       .node_ids_file = node_ids_file,
-                      .latest_record = records.read_latest_raw()};
+                      .latest_record_text = records.read_latest_record_text()};
 }
 
-Result<Installation> with_topology(const Installation& installation, const std::string& topology_file, std::string topology_yaml) {
+Result<Installation> copy_with_topology(const Installation& installation, const std::string& topology_file, std::string topology_yaml) {
   Installation other = installation;
   TRY(other.topology, deploy::parse_topology(topology_yaml, topology_file));
   TRY(other.node_ids, deploy::NodeIdRegistry::load(installation.node_ids_file));
   TRYV(other.node_ids.check_roles_unchanged(other.topology));
   other.node_ids.assign_ids(other.topology.app, other.topology);
-  TRY(other.secrets, load_or_create_secrets(installation.directory, other.topology));  // the new topology may have other hosts
+  TRY(other.secrets, load_or_create_secrets(installation.topology_dir, other.topology));  // the new topology may have other hosts
   other.topology_yaml = std::move(topology_yaml);
   return other;
 }
 
-Result<deploy::ProgramRelease> resolve_release(const Installation& installation, const std::string& package,
-                                   const std::string& release) {
-  TRY(deploy::ProgramRelease found, find_release(installation, package, release));
-  TRY(const auto records, installation.records.list());
+Result<deploy::ProgramRelease> resolve_program_release(const Installation& installation, const std::string& package_path,
+                                   const std::string& release_name) {
+  TRY(deploy::ProgramRelease found, find_release(installation, package_path, release_name));
+  TRY(const auto records, installation.history.list());
   TRYV(deploy::check_same_major_version(records, found.version));
   return found;
 }
@@ -161,7 +161,7 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation, co
   TRYV(validate_site_names(topology, skipped_sites));
   std::vector<deploy::Host> candidates = topology.hosts;
   std::erase_if(candidates, [&](const deploy::Host& host) {
-    const deploy::Site* site = deploy::find_site(topology, host.name);
+    const deploy::Site* site = deploy::find_site_by_host(topology, host.name);
     return site == nullptr || deploy::is_host_listed(site->name, skipped_sites);
   });
   std::mutex mutex;
@@ -170,7 +170,7 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation, co
     const auto result =
         deploy::connect_to_host(topology, host)->run(":", {installation.clock, installation.clock.now() + kReachabilityTimeout});
     const std::lock_guard lock(mutex);
-    if (!result) unreachable.emplace(deploy::find_site(topology, host.name)->name, result.error());
+    if (!result) unreachable.emplace(deploy::find_site_by_host(topology, host.name)->name, result.error());
   });
   for (deploy::Site& site : topology.sites) {
     const auto error = unreachable.find(site.name);
@@ -214,8 +214,8 @@ Result<> validate_host_names(const deploy::Topology& topology, const std::vector
 // An installation that used plain HTTP must set `plain_http` explicitly before it changes to TLS.
 Result<> require_plain_http_policy(const Installation& installation) {
   const deploy::TlsSpec& tls = installation.topology.security.tls;
-  const auto last = installation.records.last_successful();
-  if (!tls.enabled || tls.plain_http != deploy::TlsSpec::PlainHttp::unspecified || !last || last->tls) return {};
+  const auto last = installation.history.last_successful();
+  if (!tls.enabled || tls.plain_http != deploy::TlsSpec::PlainHttp::unspecified || !last || last->tls_enabled) return {};
   return fail(Code::conflict,
               tr("this installation used plain HTTP until now, and will use TLS. Specify in topology.yaml how "
                          "to treat clients that still use plain HTTP:\n"
@@ -229,7 +229,7 @@ Result<> require_plain_http_policy(const Installation& installation) {
 
 // Another operation would start the old primary again, and replace the data of the new one by a copy.
 Result<> require_completed_failover(const Installation& installation) {
-  TRY(const std::vector<deploy::DeploymentRecord> records, installation.records.list());
+  TRY(const std::vector<deploy::DeploymentRecord> records, installation.history.list());
   const std::string promoted = deploy::find_unrecorded_primary(records);
   const auto& database = installation.topology.database;
   if (promoted.empty() || !database || database->primary == promoted) return {};
@@ -242,13 +242,13 @@ Result<> require_completed_failover(const Installation& installation) {
 // Another operation can have run since this one was prepared, for example while this one waited for a confirmation.
 // This one would then revert its change of the topology, and replace its record.
 Result<> require_no_concurrent_operation(const Installation& installation, const DeployOperation& operation, const deploy::DeploymentRun& run) {
-  const deploy::DeploymentHistory& records = installation.records;
-  if (records.next_number() == run.number && (!operation.is_full_deployment || records.read_latest_raw() == installation.latest_record))
+  const deploy::DeploymentHistory& records = installation.history;
+  if (records.next_run_number() == run.number && (!operation.is_full_deployment || records.read_latest_record_text() == installation.latest_record_text))
     return {};
   return fail(Code::conflict, tr("another operation ran in the meantime: rerun the command"));
 }
 
-Result<> execute_operation(Session& session, const Installation& installation, const DeployOperation& operation,
+Result<> execute_deploy_operation(Session& session, const Installation& installation, const DeployOperation& operation,
                    const deploy::DeploymentRun& run, const deploy::Stages& stages) {
   if (operation.is_full_deployment) {
     TRYV(require_plain_http_policy(installation));
@@ -259,19 +259,19 @@ Result<> execute_operation(Session& session, const Installation& installation, c
       deploy::connect_to_host(installation.topology, deploy::select_lock_host(installation.topology, operation.lost_host));
   TRY(const auto lock, deploy::DeploymentLock::acquire(*connection, operation.name, installation.clock));
   TRYV(require_no_concurrent_operation(installation, operation, run));
-  deploy::DeploymentRecord record{.number = run.number,
+  deploy::DeploymentRecord record{.run_number = run.number,
                         .operation = operation.name,
                         .user = operator_name(),
-                        .release = operation.release,
-                        .fingerprint = operation.is_full_deployment ? sha256_hex(operation.release + "\n" + operation.topology_yaml) : "",
+                        .release_name = operation.release_name,
+                        .fingerprint = operation.is_full_deployment ? sha256_hex(operation.release_name + "\n" + operation.topology_yaml) : "",
                         .started_at = installation.clock.wall_time(),
                         .finished_at = installation.clock.wall_time(),
-                        .result = "begun",
-                        .tls = operation.is_full_deployment && installation.topology.security.tls.enabled};
-  TRYV(installation.records.save_topology(run.number, operation.topology_yaml));
-  TRYV(installation.records.save(record));
+                        .outcome = "begun",
+                        .tls_enabled = operation.is_full_deployment && installation.topology.security.tls.enabled};
+  TRYV(installation.history.save_topology(run.number, operation.topology_yaml));
+  TRYV(installation.history.save(record));
   const auto result = deploy::execute_stages(
-      installation.hosts(), deploy::filter_skipped_sites(installation.topology, stages), operation.undo_on_failure,
+      installation.make_host_pool(), deploy::filter_skipped_sites(installation.topology, stages), operation.undo_on_failure,
       [] { return DeferredSignals::pending_signal() != 0; },
       [&](const deploy::StepResult& outcome) {
         // If the output is closed, the running steps are still finished.
@@ -280,8 +280,8 @@ Result<> execute_operation(Session& session, const Installation& installation, c
   if (result && !result->succeeded) signals.clear();  // the error is printed below
   record.finished_at = installation.clock.wall_time();
   if (result) record.step_results = result->step_results;
-  record.result = result && result->succeeded ? "good" : "failed";
-  TRYV(installation.records.save(record));
+  record.outcome = result && result->succeeded ? "good" : "failed";
+  TRYV(installation.history.save(record));
   if (!result) return fail(result.error());
   if (result->succeeded && operation.is_full_deployment) TRYV(installation.node_ids.save(installation.node_ids_file));
   if (!result->succeeded) return fail(Code::conflict, describe_execution_failure(*result, operation.undo_on_failure));
@@ -295,24 +295,24 @@ Result<> execute_operation(Session& session, const Installation& installation, c
   return {};
 }
 
-deploy::Stages build_stages(const Installation& installation, const deploy::ProgramRelease& release, const deploy::DeploymentRun& run,
-                         const DeploymentRequest& deployment, const Path& work_dir) {
-  const auto last = installation.records.last_successful();
-  const auto records = installation.records.list();  // if they cannot be read, carry_out() fails before any step
-  const bool other_release = last && last->release != release.name;
+deploy::Stages build_deployment_stages(const Installation& installation, const deploy::ProgramRelease& release, const deploy::DeploymentRun& run,
+                         const DeploymentRequest& request, const Path& work_dir) {
+  const auto last = installation.history.last_successful();
+  const auto records = installation.history.list();  // if they cannot be read, carry_out() fails before any step
+  const bool other_release = last && last->release_name != release.name;
   // Nodes with and without certificates cannot connect, so the voters are out of step until all have restarted.
   const auto changes_certificates = [&] {
-    const auto before = read_topology_file(installation.records.topology_path(last->number).string());
+    const auto before = read_topology_file(installation.history.topology_path(last->run_number).string());
     return before && before->security.node_certificates != installation.topology.security.node_certificates;
   };
   return deploy::make_deployment_stages({.topology = installation.topology,
                             .secrets = installation.secrets,
                             .release = release,
                             .run = run,
-                            .overwrite = deployment.overwrite,
-                            .take_backup = deployment.create_backup && (other_release || deployment.backup_to_restore),
-                            .retained_backups = records ? deploy::retained_backup_runs(*records) : std::vector<std::uint64_t>(),
-                            .restore_from = deployment.backup_to_restore,
+                            .overwrite_manual_changes = request.overwrite,
+                            .take_backup = request.create_backup && (other_release || request.backup_to_restore),
+                            .retained_backup_runs = records ? deploy::retained_backup_runs(*records) : std::vector<std::uint64_t>(),
+                            .restore_from = request.backup_to_restore,
                             .work_dir = work_dir,
                             .last_restore_run = records ? deploy::last_restore_run(*records) : 0,
                             .wait_for_voters = !last || !changes_certificates()});
@@ -322,12 +322,12 @@ deploy::Stages build_stages(const Installation& installation, const deploy::Prog
 Result<> require_same_database_primary(const Installation& installation) {
   const auto& database = installation.topology.database;
   if (!database) return {};
-  TRY(const std::vector<deploy::DeploymentRecord> records, installation.records.list());
+  TRY(const std::vector<deploy::DeploymentRecord> records, installation.history.list());
   for (const deploy::DeploymentRecord& record : std::views::reverse(records)) {
-    if (record.result != "good") continue;
+    if (record.outcome != "good") continue;
     if (record.operation == "destroy") break;
     if (record.fingerprint.empty() && record.operation != kMoveDatabaseOperation) continue;
-    const Path file = installation.records.topology_path(record.number);
+    const Path file = installation.history.topology_path(record.run_number);
     const auto before = deploy::parse_topology(read_file(file).value_or(""), file.string());
     if (!before || !before->database || database->primary == before->database->primary) break;
     return fail(Code::conflict,
@@ -339,44 +339,44 @@ Result<> require_same_database_primary(const Installation& installation) {
   return {};
 }
 
-Result<> deploy_installation(Session& session, const Installation& installation, const DeploymentRequest& deployment) {
-  TRY(const deploy::ProgramRelease release, resolve_release(installation, deployment.package, deployment.release));
+Result<> deploy_installation(Session& session, const Installation& installation, const DeploymentRequest& request) {
+  TRY(const deploy::ProgramRelease release, resolve_program_release(installation, request.package_path, request.release_name));
   TRYV(cache_package(installation, release));
-  if (deployment.run_preflight && installation.records.last_successful()) {
+  if (request.run_preflight && installation.history.last_successful()) {
     TRYV(require_same_database_primary(installation));
     TRYV(check_host_compatibility(session, installation.topology, release));
-  } else if (deployment.run_preflight) {
+  } else if (request.run_preflight) {
     // Only before the first deployment, because the measurements would slow down a running installation.
     auto findings = run_preflight_checks(installation.topology, installation.secrets.local_files, release, false);
     std::erase_if(findings, [&](const auto& finding) { return deploy::is_host_skipped(installation.topology, finding.host); });
-    TRYV(print_findings(session, findings, false));
+    TRYV(print_check_results(session, findings, false));
   }
-  const deploy::DeploymentRun run{.number = installation.records.next_number()};
+  const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   TRY(const TempDirectory work_dir, TempDirectory::create());
-  const deploy::Stages stages = build_stages(installation, release, run, deployment, work_dir.path());
-  TRYV(execute_operation(session, installation,
-                 {.name = deployment.name, .release = release.name, .topology_yaml = installation.topology_yaml, .undo_on_failure = deployment.undo_on_failure},
+  const deploy::Stages stages = build_deployment_stages(installation, release, run, request, work_dir.path());
+  TRYV(execute_deploy_operation(session, installation,
+                 {.name = request.operation_name, .release_name = release.name, .topology_yaml = installation.topology_yaml, .undo_on_failure = request.undo_on_failure},
                  run, stages));
-  if (!deployment.verify) return {};
+  if (!request.verify) return {};
   return verify_installation(session, installation);
 }
 
-Result<> print_findings(Session& session, const std::vector<deploy::CheckResult>& findings, bool show_passed) {
+Result<> print_check_results(Session& session, const std::vector<deploy::CheckResult>& results, bool show_passed) {
   std::map<deploy::Verdict, std::size_t> counts;
   boost::json::array items;
-  for (const deploy::CheckResult& finding : findings) {
+  for (const deploy::CheckResult& finding : results) {
     ++counts[finding.verdict];
     items.push_back({{"host", finding.host},
-                     {"check", deploy::to_english(finding.check)},
+                     {"check", deploy::to_english(finding.check_name)},
                      {"result", deploy::to_string(finding.verdict)},
                      {"message", deploy::to_english(finding.message)}});
   }
   const std::size_t failed = counts[deploy::Verdict::fail];
   TRYV(session.print({{"passed", failed == 0}, {"checks", items}}, [&] {
-    Table table(translate_headers({"HOST", "CHECK", "RESULT", "MESSAGE"}));
-    for (const deploy::CheckResult& finding : findings) {
+    TextTable table(translate_headers({"HOST", "CHECK", "RESULT", "MESSAGE"}));
+    for (const deploy::CheckResult& finding : results) {
       if (show_passed || finding.verdict != deploy::Verdict::pass)
-        table.add_row({finding.host, localize_phrase(finding.check),
+        table.add_row({finding.host, localize_phrase(finding.check_name),
                    translate_term("check", std::string(deploy::to_string(finding.verdict))),
                    localize_phrase(finding.message)});
     }
@@ -388,26 +388,26 @@ Result<> print_findings(Session& session, const std::vector<deploy::CheckResult>
   return fail(Code::conflict, tr_plural(failed, "{} check failed", "{} checks failed", failed));
 }
 
-Result<std::vector<deploy::StepResult>> plan_stages(const Installation& installation, const deploy::Stages& stages) {
+Result<std::vector<deploy::StepResult>> dry_run_stages(const Installation& installation, const deploy::Stages& stages) {
   const std::size_t count = installation.topology.hosts.size();
   const WaitIndicator waiting(tr_plural(count, "inspecting {} host", "inspecting {} hosts", count));
-  return deploy::plan_stages(installation.hosts(), deploy::filter_skipped_sites(installation.topology, stages));
+  return deploy::plan_stages(installation.make_host_pool(), deploy::filter_skipped_sites(installation.topology, stages));
 }
 
 Result<> verify_installation(Session& session, const Installation& installation,
-                             const std::vector<deploy::Probe>& extra_probes) {
-  std::vector<deploy::Probe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
-  for (deploy::Probe& probe : deploy::make_external_server_probes(installation.topology, installation.secrets.local_files))
+                             const std::vector<deploy::HostProbe>& extra_probes) {
+  std::vector<deploy::HostProbe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
+  for (deploy::HostProbe& probe : deploy::make_external_server_probes(installation.topology, installation.secrets.local_files))
     probes.push_back(std::move(probe));
   probes.insert(probes.end(), extra_probes.begin(), extra_probes.end());
   std::erase_if(probes,
-                [&](const deploy::Probe& probe) { return deploy::is_host_skipped(installation.topology, probe.host); });
+                [&](const deploy::HostProbe& probe) { return deploy::is_host_skipped(installation.topology, probe.host); });
   std::vector<deploy::CheckResult> findings;
   {
     ProgressBar progress(tr("verifying"), probes.size());
-    findings = deploy::run_probes(installation.hosts(), probes, [&] { progress.advance(); });
+    findings = deploy::run_probes(installation.make_host_pool(), probes, [&] { progress.advance(); });
   }
-  return print_findings(session, findings, false);
+  return print_check_results(session, findings, false);
 }
 
 }  // namespace cc::cli

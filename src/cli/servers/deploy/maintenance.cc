@@ -40,7 +40,7 @@ deploy::Stages build_housekeeping_stages(const Installation& installation, const
 }
 
 Result<std::vector<deploy::StepResult>> find_due_steps(const Installation& installation, const deploy::Stages& stages) {
-  TRY(auto outcomes, plan_stages(installation, stages));
+  TRY(auto outcomes, dry_run_stages(installation, stages));
   std::erase_if(outcomes, [](const deploy::StepResult& outcome) { return outcome.state == State::unchanged; });
   return outcomes;
 }
@@ -56,7 +56,7 @@ Result<std::vector<deploy::StepResult>> find_due_steps(const Installation& insta
 boost::json::array outcomes_to_json(const std::vector<deploy::StepResult>& outcomes) {
   boost::json::array items;
   for (const deploy::StepResult& outcome : outcomes)
-    items.push_back(step_outcome_to_json(outcome));
+    items.push_back(step_result_to_json(outcome));
   return items;
 }
 
@@ -64,8 +64,8 @@ std::string format_due_steps(const std::vector<deploy::StepResult>& outcomes) {
   if (outcomes.empty()) return tr("no maintenance is needed\n");
   std::string text;
   for (const deploy::StepResult& outcome : outcomes) {
-    text += fmt::format("{:<10} {:<12} {}\n", translate_term("stage", outcome.stage), outcome.host,
-                        localize_phrase(outcome.step));
+    text += fmt::format("{:<10} {:<12} {}\n", translate_term("stage", outcome.stage_name), outcome.host,
+                        localize_phrase(outcome.step_name));
     const std::string message = localize_phrase(outcome.message);
     for (const std::string_view line : split(message, '\n'))
       text += fmt::format("           | {}\n", line);
@@ -75,28 +75,28 @@ std::string format_due_steps(const std::vector<deploy::StepResult>& outcomes) {
 
 Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file));
-  TRY(const deploy::DeploymentRecord last, installation.records.last_successful());
+  TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
   if (session.output_format == OutputFormat::table && options.includes_task("databases") &&
       deploy::has_external_database(installation.topology))
     TRYV(write_stdout(tr("the external PostgreSQL is skipped: its operator maintains it\n")));
   if (session.dry_run) {
-    TRY(const auto outcomes, find_due_steps(installation, options, {.number = installation.records.next_number()}));
+    TRY(const auto outcomes, find_due_steps(installation, options, {.number = installation.history.next_run_number()}));
     return session.print({{"due", outcomes_to_json(outcomes)}}, [&] { return format_due_steps(outcomes); });
   }
   // Maintenance requires a healthy installation.
   if (options.includes_task("status"))
     TRYV(verify_installation(session, installation, {deploy::make_state_consistency_probe(installation.topology)}));
 
-  const deploy::DeploymentRun run{.number = installation.records.next_number()};
+  const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   deploy::Stages stages = build_housekeeping_stages(installation, options, run);
   if (options.includes_task("updates")) stages.push_back(deploy::make_apt_update_stage(installation.topology));
   const DeployOperation operation{
-      .name = std::string(kMaintenanceOperation), .release = last.release, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false};
-  TRYV(execute_operation(session, installation, operation, run, stages));
+      .name = std::string(kMaintenanceOperation), .release_name = last.release_name, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false};
+  TRYV(execute_deploy_operation(session, installation, operation, run, stages));
   if (!options.includes_task("updates")) return {};
 
   // The updates are known only after the package lists were updated.
-  const deploy::DeploymentRun updates{.number = installation.records.next_number()};
+  const deploy::DeploymentRun updates{.number = installation.history.next_run_number()};
   TRY(const auto outcomes, find_due_steps(installation, {deploy::make_pending_updates_stage(installation.topology, installation.secrets)}));
   if (!outcomes.empty()) {
     fmt::print(stderr, "{}", escape_if_tty(format_due_steps(outcomes)));
@@ -109,23 +109,23 @@ Result<> run_maintenance(Session& session, const MaintenanceOptions& options) {
   std::ranges::transform(outcomes, hosts.begin(), &deploy::StepResult::host);
   deploy::Stages update_stages = deploy::make_rolling_update_stages(installation.topology, installation.secrets, hosts);
   update_stages.push_back(deploy::make_maintenance_metrics_stage(installation.topology, updates));
-  TRYV(execute_operation(session, installation, operation, updates, update_stages));
+  TRYV(execute_deploy_operation(session, installation, operation, updates, update_stages));
   return hosts.empty() ? Result<>() : verify_installation(session, installation);
 }
 
 Result<> show_maintenance_status(Session& session, const MaintenanceOptions& options) {
   TRY(const Installation installation, open_reachable_installation(session, options.file));
-  TRYV(installation.records.last_successful());
-  TRY(const auto records, installation.records.list());
-  const deploy::DeploymentRun run{.number = installation.records.next_number()};
+  TRYV(installation.history.last_successful());
+  TRY(const auto records, installation.history.list());
+  const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   TRY(const auto outcomes, find_due_steps(installation, options, run));
   boost::json::array runs;
-  Table table(translate_headers({"NUMBER", "STARTED", "WHO", "STEPS", "RESULT"}));
+  TextTable table(translate_headers({"NUMBER", "STARTED", "WHO", "STEPS", "RESULT"}));
   for (const deploy::DeploymentRecord& record : records) {
     if (record.operation != kMaintenanceOperation) continue;
     runs.push_back(deployment_to_json(record));
-    table.add_row({fmt::to_string(record.number), format_display_time(record.started_at), record.user, fmt::to_string(record.step_results.size()),
-               translate_term("result", record.result)});
+    table.add_row({fmt::to_string(record.run_number), format_display_time(record.started_at), record.user, fmt::to_string(record.step_results.size()),
+               translate_term("result", record.outcome)});
   }
   return session.print({{"runs", runs}, {"due", outcomes_to_json(outcomes)}}, [&] {
     return fmt::format("{}\n{}", table.row_count() == 0 ? tr("no maintenance yet\n") : table.render(),

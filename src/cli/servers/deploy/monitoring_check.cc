@@ -25,7 +25,7 @@ Result<> check_monitoring(Session& session, const std::string& file) {
   TRY(const std::vector<deploy::CheckResult> findings,
       deploy::check_monitoring(topology, work_dir.path(), {clock, clock.now() + kProgramsTimeout}));
   if (findings.empty()) return usage_error(tr("{} has no Prometheus, Alertmanager or Grafana", file));
-  TRYV(print_findings(session, findings, true));
+  TRYV(print_check_results(session, findings, true));
   const auto untested = std::ranges::find(findings, deploy::Verdict::not_tested, &deploy::CheckResult::verdict);
   if (untested != findings.end()) return fail(Code::not_found, localize_phrase(untested->message));
   return {};

@@ -56,7 +56,7 @@ Result<> query_prometheus(Session& session, const PrometheusQuery& query) {
   if (string_at_pointer(response, "/data/resultType") != "vector")
     return usage_error(tr("the query must return series with one value each, such as up or rate(NAME[5m])"));
   boost::json::array series;
-  Table table(translate_headers({"HOST", "SERIES", "VALUE"}));
+  TextTable table(translate_headers({"HOST", "SERIES", "VALUE"}));
   for (const boost::json::value& sample : result->get_array()) {
     const boost::json::value* labels = sample.find_pointer("/metric", error);
     if (labels == nullptr || !labels->is_object()) continue;

@@ -64,7 +64,7 @@ Result<> check_alert_routing(MonitoringClient& alertmanager, const deploy::TestA
       Code::conflict,
       tr("the routes of this Alertmanager send the test alert to \"{}\": add a route with the matchers "
                  "alertname=\"{}\" and receiver=\"{}\", as in the output of config-center deploy topology render",
-                 format_list(accepted_by), deploy::kTestAlert, alert.receiver));
+                 format_list(accepted_by), deploy::kTestAlertName, alert.receiver));
 }
 
 // Waits until all integrations have delivered the notification.

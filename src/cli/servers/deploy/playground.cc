@@ -35,14 +35,14 @@ constexpr unsigned kMaxPlaygroundNodes = 9;
 boost::json::array component_urls(const pg::PlaygroundSpec& site, std::string_view name, unsigned count) {
   boost::json::array out;
   for (unsigned number = 1; number <= count; ++number)
-    out.emplace_back((site.layout.full_stack ? "https://" : "http://") + site.address(pg::indexed_name(name, number)));
+    out.emplace_back((site.layout.full_stack ? "https://" : "http://") + site.endpoint(pg::indexed_name(name, number)));
   return out;
 }
 
 boost::json::array component_addresses(const pg::PlaygroundSpec& site, std::string_view name, unsigned count) {
   boost::json::array out;
   for (unsigned number = 1; number <= count; ++number)
-    out.emplace_back(site.address(pg::indexed_name(name, number)));
+    out.emplace_back(site.endpoint(pg::indexed_name(name, number)));
   return out;
 }
 
@@ -57,8 +57,8 @@ boost::json::object endpoints_to_json(const pg::PlaygroundSpec& site, const pg::
   if (!site.layout.full_stack) return out;
   out["load_balancers"] = component_urls(site, "haproxy", pg::kBalancerCount);
   out["ca_file"] = site.ca_file().string();
-  out["statistics"] = boost::json::array{"http://" + site.address("haproxy1.statistics") + "/stats",
-                                         "http://" + site.address("haproxy2.statistics") + "/stats"};
+  out["statistics"] = boost::json::array{"http://" + site.endpoint("haproxy1.statistics") + "/stats",
+                                         "http://" + site.endpoint("haproxy2.statistics") + "/stats"};
   out["postgresql"] = {{"servers", component_addresses(site, "postgres", pg::kDatabaseCount)},
                        {"user", pg::kDatabaseRole},
                        {"database", pg::kDatabaseName},
@@ -66,11 +66,11 @@ boost::json::object endpoints_to_json(const pg::PlaygroundSpec& site, const pg::
   out["redis"] = {{"servers", component_addresses(site, "redis", pg::kCacheCount)},
                   {"sentinels", component_addresses(site, "sentinel", pg::kSentinelCount)},
                   {"password_file", secret("cache")}};
-  out["prometheus"] = "http://" + site.address("prometheus");
-  out["alertmanager"] = "http://" + site.address("alertmanager");
-  if (site.programs.has("grafana-server"))
+  out["prometheus"] = "http://" + site.endpoint("prometheus");
+  out["alertmanager"] = "http://" + site.endpoint("alertmanager");
+  if (site.programs.contains("grafana-server"))
     out["grafana"] = {
-        {"url", "http://" + site.address("grafana")}, {"user", "admin"}, {"password_file", secret("grafana-admin")}};
+        {"url", "http://" + site.endpoint("grafana")}, {"user", "admin"}, {"password_file", secret("grafana-admin")}};
   boost::json::array missing;
   for (const pg::Program& item : site.programs.missing_programs(true))
     missing.push_back({{"program", item.name}, {"package", item.package}});

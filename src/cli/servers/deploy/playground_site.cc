@@ -48,24 +48,24 @@ Result<pg::ProgramInventory> find_or_install_programs(const PlaygroundOptions& o
 
 }  // namespace
 
-Result<pg::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const pg::Workspace& directory) {
+Result<pg::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const pg::Workspace& workspace) {
   TRY(pg::ProgramInventory programs, find_or_install_programs(options));
-  TRY(pg::Layout layout, load_or_create_layout(options, directory));
+  TRY(pg::Layout layout, load_or_create_layout(options, workspace));
   std::optional<pg::SystemUser> database_user;
   if (layout.full_stack) {
-    TRYV(pg::check_installed(programs));
-    TRY(database_user, pg::find_database_user(directory.path()));
+    TRYV(pg::check_programs_installed(programs));
+    TRY(database_user, pg::find_database_user(workspace.path()));
   }
-  TRY(deploy::Secrets secrets, deploy::load_or_create_secrets(directory.path() / "secrets"));
+  TRY(deploy::Secrets secrets, deploy::load_or_create_secrets(workspace.path() / "secrets"));
   deploy::StandaloneCertificate certificate;
   if (layout.full_stack) {
-    TRY(certificate, deploy::ensure_standalone_certificate(directory.path() / "secrets/tls", "playground",
+    TRY(certificate, deploy::ensure_standalone_certificate(workspace.path() / "secrets/tls", "playground",
                                                   {"localhost", "127.0.0.1", "::1"}, SystemClock().wall_time()));
   }
   std::error_code error;
   const Path binary = executable_path(error);
   if (error) return fail(Code::internal, tr("cannot find the path of this program: {}", error.message()));
-  return pg::PlaygroundSpec{.directory = directory.path(),
+  return pg::PlaygroundSpec{.directory = workspace.path(),
                   .layout = std::move(layout),
                   .secrets = std::move(secrets),
                   .programs = std::move(programs),

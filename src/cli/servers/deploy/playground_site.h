@@ -18,6 +18,6 @@ struct PlaygroundOptions {
 };
 
 // Finds or installs the programs, and reads or creates the ports and secrets in the folder. Starts nothing.
-Result<playground::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const playground::Workspace& directory);
+Result<playground::PlaygroundSpec> prepare_playground_site(const PlaygroundOptions& options, const playground::Workspace& workspace);
 
 }  // namespace cc::cli

@@ -23,13 +23,13 @@ Result<> run_scale(Session& session, const ScaleOptions& options, bool scale_out
   auto text = scale_out ? deploy::add_hosts_to_list(before.topology_yaml, list, options.hosts)
                   : deploy::remove_hosts_from_list(before.topology_yaml, list, options.hosts);
   if (!text) return usage_error(std::move(text).error());
-  auto after = with_topology(before, options.file, *text);
+  auto after = copy_with_topology(before, options.file, *text);
   if (!after) return usage_error(std::move(after).error());
   TRYV(skip_unreachable_sites(session, *after));
   if (!scale_out) {
     TRYV(session.confirm(tr("remove {} from {}; their data is kept", format_list(options.hosts), list)));
   }
-  TRYV(deploy_installation(session, *after, {.name = scale_out ? "scale out" : "scale in", .verify = false}));
+  TRYV(deploy_installation(session, *after, {.operation_name = scale_out ? "scale out" : "scale in", .verify = false}));
   // Before the verification: if that fails, the next deployment must not undo the change.
   TRYV(write_output_file(options.file, *text));
   return verify_installation(session, *after);

@@ -16,7 +16,7 @@ namespace {
 using RotationPhase = deploy::SecretRotation::Phase;
 
 Path installation_secrets_dir(const Installation& installation) {
-  return installation.directory / installation.topology.security.secrets_dir;
+  return installation.topology_dir / installation.topology.security.secrets_dir;
 }
 
 // The values that the topology gives to this setting, on any node.
@@ -30,13 +30,13 @@ std::vector<std::string> configured_values(const deploy::Topology& topology, con
 }
 
 // How long the old jwt secret is still needed after its last use.
-Result<std::chrono::milliseconds> token_lifetime(const deploy::Topology& topology, const RotationOptions& options) {
+Result<std::chrono::milliseconds> token_lifetime(const deploy::Topology& topology, const SecretRotationOptions& options) {
   std::chrono::milliseconds max_lifetime{0};
   if (options.end_sessions) return max_lifetime;
   const std::string setting = "security.jwt_expiration";
   std::vector<std::string> values = configured_values(topology, setting);
   if (values.size() < deploy::all_node_hosts(topology).size())
-    values.emplace_back(std::ranges::find(node::all_settings(), setting, &node::Setting::name)->default_value);
+    values.emplace_back(std::ranges::find(node::all_settings(), setting, &node::SettingDescriptor::name)->default_value);
   for (const std::string& value : values) {
     TRY(const std::chrono::milliseconds lifetime, parse_duration(value));
     max_lifetime = std::max(max_lifetime, lifetime);
@@ -63,8 +63,8 @@ std::vector<std::string> skipped_site_names(const deploy::Topology& topology) {
 
 }  // namespace
 
-Result<> start_rotation(const Installation& installation, const RotationOptions& options) {
-  TRYV(installation.records.last_successful());
+Result<> start_secret_rotation(const Installation& installation, const SecretRotationOptions& options) {
+  TRYV(installation.history.last_successful());
   if (const auto sites = skipped_site_names(installation.topology); !sites.empty()) {
     return fail(Code::unavailable,
                 tr("no secret was changed, because these sites could not connect afterward: {}. Rerun the "
@@ -91,7 +91,7 @@ Result<> start_rotation(const Installation& installation, const RotationOptions&
   return {};
 }
 
-Result<bool> advance_rotation(Session& session, const Installation& installation, const RotationOptions& options) {
+Result<bool> advance_secret_rotation(Session& session, const Installation& installation, const SecretRotationOptions& options) {
   const Path directory = installation_secrets_dir(installation);
   const deploy::SecretRotation raft(directory, "raft"), jwt(directory, "jwt");
   const auto is_in_progress = [](const deploy::SecretRotation& rotation) {

@@ -53,8 +53,8 @@ Result<> verify_services(Session& session, const ServicesOptions& options) {
   if (options.components.empty() && options.hosts.empty() && options.sites.empty())
     return verify_installation(session, installation);
   TRY(const auto services, select_services(installation, options));
-  std::vector<deploy::Probe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
-  std::erase_if(probes, [&](const deploy::Probe& probe) {
+  std::vector<deploy::HostProbe> probes = deploy::make_verification_probes(installation.topology, installation.secrets);
+  std::erase_if(probes, [&](const deploy::HostProbe& probe) {
     return std::ranges::none_of(services, [&](const deploy::SystemdService& service) {
       return service.host == probe.host && service.component == probe.component;
     });
@@ -62,9 +62,9 @@ Result<> verify_services(Session& session, const ServicesOptions& options) {
   std::vector<deploy::CheckResult> findings;
   {
     ProgressBar progress(tr("verifying"), probes.size());
-    findings = deploy::run_probes(installation.hosts(), probes, [&] { progress.advance(); });
+    findings = deploy::run_probes(installation.make_host_pool(), probes, [&] { progress.advance(); });
   }
-  return print_findings(session, findings, /*all=*/true);
+  return print_check_results(session, findings, /*all=*/true);
 }
 
 enum class ServiceAction { start, stop, restart, reload };
@@ -72,11 +72,11 @@ enum class ServiceAction { start, stop, restart, reload };
 Result<> control_services(Session& session, const ServicesOptions& options, ServiceAction action) {
   TRY(const Installation installation, open_installation(options.file));
   TRY(const auto services, select_services(installation, options));
-  TRY(const deploy::DeploymentRecord last, installation.records.last_successful());
-  const deploy::DeploymentRun run{.number = installation.records.next_number()};
+  TRY(const deploy::DeploymentRecord last, installation.history.last_successful());
+  const deploy::DeploymentRun run{.number = installation.history.next_run_number()};
   const deploy::DesiredState desired{.topology = installation.topology,
                                      .secrets = installation.secrets,
-                                     .release = deploy::installed_release(last.release),
+                                     .release = deploy::installed_release(last.release_name),
                                      .run = run};
   std::string name = "restart";
   deploy::Stages stages;
@@ -95,8 +95,8 @@ Result<> control_services(Session& session, const ServicesOptions& options, Serv
   } else {
     stages = deploy::make_restart_stages(desired, services);
   }
-  return execute_operation(session, installation,
-                   {.name = name, .release = last.release, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
+  return execute_deploy_operation(session, installation,
+                   {.name = name, .release_name = last.release_name, .topology_yaml = installation.topology_yaml, .undo_on_failure = false, .is_full_deployment = false},
                    run, stages);
 }
 

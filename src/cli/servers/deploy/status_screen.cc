@@ -62,9 +62,9 @@ void StatusScreen::refresh() {
   if (interactive_ && (changed || clock_.now() - last_drawn_at_ >= kRedrawInterval)) draw();
 }
 
-void StatusScreen::print_state_change(std::size_t index) const {
-  const playground::ComponentStatus& status = supervisor_.statuses()[index];
-  const playground::Component& component = supervisor_.components()[index];
+void StatusScreen::print_state_change(std::size_t component_index) const {
+  const playground::ComponentStatus& status = supervisor_.statuses()[component_index];
+  const playground::Component& component = supervisor_.components()[component_index];
   std::string line = tr("{}: {}", component.name, format_process_state(status));
   if (status.state == playground::ComponentState::ready)
     line += tr(", port {}, process {}", component.port, status.pid);
@@ -77,23 +77,23 @@ void StatusScreen::print_state_change(std::size_t index) const {
 
 void StatusScreen::draw() {
   last_drawn_at_ = clock_.now();
-  Table table(translate_headers({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
+  TextTable table(translate_headers({"COMPONENT", "STATE", "PORT", "PID", "RESTARTS", "SINCE", ""}));
   for (std::size_t index = 0; index < last_states_.size(); ++index) {
     const playground::ComponentStatus& status = supervisor_.statuses()[index];
     const playground::Component& component = supervisor_.components()[index];
     table.add_row({component.name, format_process_state(status), std::to_string(component.port), dash_if_zero(status.pid),
-               std::to_string(status.restarts), format_coarse_duration(last_drawn_at_ - status.since),
+               std::to_string(status.restart_count), format_coarse_duration(last_drawn_at_ - status.state_changed_at),
                localize_phrase(status.exit_reason.value_or(""))});
   }
   const std::string text = table.render() + "\n" + footer_;
   const std::size_t width = terminal_width();
-  std::string screen = drawn_lines_ == 0 ? "" : fmt::format("\x1b[{}A\r\x1b[J", drawn_lines_);
-  drawn_lines_ = 0;
+  std::string screen = drawn_line_count_ == 0 ? "" : fmt::format("\x1b[{}A\r\x1b[J", drawn_line_count_);
+  drawn_line_count_ = 0;
   for (std::string_view line : split(text, '\n')) {
     // Shortens lines, because a line break of the terminal would move the table.
     screen += escape_unprintable(line, width > 4 ? width - 4 : width);
     screen += '\n';
-    ++drawn_lines_;
+    ++drawn_line_count_;
   }
   fmt::print("{}", screen);
   std::fflush(stdout);

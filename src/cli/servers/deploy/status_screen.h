@@ -25,7 +25,7 @@ class StatusScreen {
 
  private:
   void draw();
-  void print_state_change(std::size_t index) const;
+  void print_state_change(std::size_t component_index) const;
 
   const Clock& clock_;
   const playground::Supervisor& supervisor_;
@@ -33,7 +33,7 @@ class StatusScreen {
   std::vector<playground::ComponentState> last_states_;
   std::string footer_;
   SteadyTime last_drawn_at_{};
-  std::size_t drawn_lines_ = 0;  // number of drawn lines
+  std::size_t drawn_line_count_ = 0;  // number of drawn lines
 };
 
 }  // namespace cc::cli

@@ -89,7 +89,7 @@ Result<> init_topology(Session& session, const TopologyOptions& options) {
 
 Result<> check_topology(Session& session, const TopologyOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
-  const std::vector<deploy::Topology> sites = deploy::topologies_by_site(topology);
+  const std::vector<deploy::Topology> sites = deploy::split_topology_by_site(topology);
   std::vector<ComponentRow> rows;
   for (const deploy::Topology& site : sites)
     std::ranges::move(component_rows(site), std::back_inserter(rows));
@@ -116,7 +116,7 @@ Result<> check_topology(Session& session, const TopologyOptions& options) {
   return session.print(
       {{"name", topology.name}, {"hosts", topology.hosts.size()}, {"components", components}, {"warnings", notes}},
       [&] {
-        Table table(translate_headers({"COMPONENT", "HOSTS", "PORTS"}));
+        TextTable table(translate_headers({"COMPONENT", "HOSTS", "PORTS"}));
         for (const ComponentRow& row : rows) {
           table.add_row({row.component, format_list(row.hosts), format_list(row.ports)});
         }
@@ -135,7 +135,7 @@ Result<> render_topology(Session& session, const TopologyOptions& options) {
   TRY(const deploy::Topology topology, read_topology_file(options.file));
   TRY(const deploy::Secrets secrets, load_or_create_secrets(Path(options.file).parent_path(), topology));
   boost::json::array output;
-  Table table(translate_headers({"HOST", "FILE", "MODE", "OWNER"}));
+  TextTable table(translate_headers({"HOST", "FILE", "MODE", "OWNER"}));
   for (const deploy::Host& host : topology.hosts) {
     for (const deploy::RenderedFile& file : deploy::render_host_files(topology, secrets, host)) {
       const Path path = Path(options.directory) / host.name / file.path.substr(1);

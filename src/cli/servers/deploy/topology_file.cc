@@ -22,9 +22,9 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
   constexpr std::array<std::string_view, 6> kDerivedSettings{
       "raft.node_id", "raft.address", "raft.peers", "server.port", "monitoring.prometheus_port", "data_dir"};
   std::vector<std::string> names;
-  for (const node::Setting& setting : node::all_settings()) {
+  for (const node::SettingDescriptor& setting : node::all_settings()) {
     names.emplace_back(setting.name);
-    if (setting.secret) names.push_back(std::string(setting.name) + "_file");
+    if (setting.is_secret) names.push_back(std::string(setting.name) + "_file");
   }
   const std::vector<std::string_view> known(names.begin(), names.end());
   for (const auto& [name, value] : settings) {
@@ -33,7 +33,7 @@ Result<> check_settings(const std::string& file, const std::map<std::string, std
     }
     if (name == "sso.grants") return usage_error(Error(errors::SsoGrantsRemoved{}).with_context(file));
     const auto& definitions = node::all_settings();
-    if (const auto setting = std::ranges::find(definitions, name, &node::Setting::name); setting != definitions.end()) {
+    if (const auto setting = std::ranges::find(definitions, name, &node::SettingDescriptor::name); setting != definitions.end()) {
       node::Settings unused{};
       if (auto valid = setting->set(unused, value); !valid)
         return usage_error(std::move(valid).error().with_context(fmt::format("{}: {}", file, name)));
@@ -73,13 +73,13 @@ Result<deploy::Topology> read_topology_file(const std::string& file) {
   return topology;
 }
 
-Path secrets_directory(const std::string& file, const deploy::Topology& topology) {
-  return Path(file).parent_path() / topology.security.secrets_dir;
+Path secrets_directory(const std::string& topology_file, const deploy::Topology& topology) {
+  return Path(topology_file).parent_path() / topology.security.secrets_dir;
 }
 
-Result<deploy::LocalFiles> load_local_files(const Path& directory, const deploy::Topology& topology) {
-  deploy::LocalFiles merged;
-  for (const deploy::Topology& site : deploy::topologies_by_site(topology)) {
+Result<deploy::LocalFileContents> load_local_files(const Path& directory, const deploy::Topology& topology) {
+  deploy::LocalFileContents merged;
+  for (const deploy::Topology& site : deploy::split_topology_by_site(topology)) {
     auto files = deploy::read_local_files(site.app, directory);
     if (!files) return usage_error(std::move(files).error());
     merged.merge(*files);

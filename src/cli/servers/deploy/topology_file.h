@@ -22,10 +22,10 @@ void add_topology_option(CLI::App& command, std::string& file);
 Result<deploy::Topology> read_topology_file(const std::string& file);
 
 // The folder with generated secrets, next to the topology.
-Path secrets_directory(const std::string& file, const deploy::Topology& topology);
+Path secrets_directory(const std::string& topology_file, const deploy::Topology& topology);
 
 // Reads the local files that the settings of nodes name. Returns a usage error if one is missing.
-Result<deploy::LocalFiles> load_local_files(const Path& directory, const deploy::Topology& topology);
+Result<deploy::LocalFileContents> load_local_files(const Path& directory, const deploy::Topology& topology);
 
 // Returns a usage error if the component ("database", "cache", "sentinel") is run by the operator.
 Result<> require_managed_component(const deploy::Topology& topology, std::string_view component);

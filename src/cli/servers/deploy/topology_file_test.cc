@@ -21,9 +21,9 @@ Result<deploy::Topology> topology_with_setting(std::string_view name, std::strin
 }
 
 TEST(TopologyFile, AcceptsAFileForEverySecretOfANode) {
-  for (const node::Setting& setting : node::all_settings()) {
-    EXPECT_EQ(deploy::is_secret_setting(setting.name), setting.secret) << setting.name;
-    if (!setting.secret) continue;
+  for (const node::SettingDescriptor& setting : node::all_settings()) {
+    EXPECT_EQ(deploy::is_secret_setting(setting.name), setting.is_secret) << setting.name;
+    if (!setting.is_secret) continue;
     EXPECT_TRUE(topology_with_setting(fmt::format("{}_file", setting.name), "/etc/secret")) << setting.name;
   }
 }

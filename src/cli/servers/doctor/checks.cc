@@ -295,14 +295,14 @@ class ProxyChecker {
             .message = tr("the proxy rewrites paths, so a publish to an invalid name such as a//b or a/../b "
                                   "changes another config"),
             .proxy_setting = suggested_setting(ProxyRequirement::unchanged_path),
-            .node_setting = url_.path.empty() || node_.url_is_set ? "" : url_setting(),
+            .node_setting = url_.base_path.empty() || node_.url_is_set ? "" : url_setting(),
             .advice = proxy_ == ProxyType::nginx ? tr("remove the slash after the upstream name")
-                      : url_.path.empty()    ? ""
-                                          : tr("do not let the proxy remove {}; the nodes do that", url_.path)};
+                      : url_.base_path.empty()    ? ""
+                                          : tr("do not let the proxy remove {}; the nodes do that", url_.base_path)};
   }
 
   std::optional<Finding> check_scheme() const {
-    if (!url_.tls) return std::nullopt;
+    if (!url_.use_tls) return std::nullopt;
     if (node_.tls) return make_passed(tr("the nodes know that clients use HTTPS"));
     return Finding{.verdict = Verdict::failed,
                    .message = tr("the nodes do not know that clients use HTTPS, so the console's cookie is "
@@ -314,7 +314,7 @@ class ProxyChecker {
   Finding check_external_url() const {
     const auto known = http::parse_server_url(node_.external_url);
     const bool is_same_host = known && equals_ignore_case(known->origin(), url_.origin());
-    if (is_same_host && known->path == url_.path) return make_passed(tr("Apollo's clients are sent to this URL"));
+    if (is_same_host && known->base_path == url_.base_path) return make_passed(tr("Apollo's clients are sent to this URL"));
     if (node_.url_is_set) {
       // The certificate of this client is not for a server that the node has named.
       const http::ClientOptions other{
@@ -326,12 +326,12 @@ class ProxyChecker {
                                   node_.external_url)};
       }
     }
-    const bool helps_in_proxy = !is_same_host && url_.path.empty() && !node_.url_is_set;
+    const bool helps_in_proxy = !is_same_host && url_.base_path.empty() && !node_.url_is_set;
     return {.verdict = Verdict::failed,
             .message = tr("Apollo's clients are sent to {}. If nothing responds there, the Java client falls "
                                   "back to hard-coded defaults",
                                   node_.external_url),
-            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.tls ? ProxyRequirement::scheme : ProxyRequirement::host) : "",
+            .proxy_setting = helps_in_proxy ? suggested_setting(node_.tls != url_.use_tls ? ProxyRequirement::scheme : ProxyRequirement::host) : "",
             .node_setting = url_setting()};
   }
 
@@ -379,7 +379,7 @@ class ProxyChecker {
   Finding check_event_stream() {
     const SteadyTime last_event_at = steady_now() + node_.stream_duration;
     std::string first_chunk;
-    const auto response = client_.stream(
+    const auto response = client_.send_streaming(
         {.target = std::string(kProbePath) + "events?stream", .headers = {{"Accept", "text/event-stream"}}, .body = {}},
         [&](std::string_view bytes) {
           first_chunk += bytes;
@@ -398,10 +398,10 @@ class ProxyChecker {
   // A proxy for HTTP/2 answers the greeting itself. Through a proxy for TCP, the answer is that of a node.
   std::optional<Finding> check_nacos_grpc() const {
     if (node_.grpc_settings.empty()) return std::nullopt;
-    http::ServerUrl grpc{.tls = false, .host = url_.host, .port = std::to_string(grpc_port())};
+    http::ServerUrl grpc{.use_tls = false, .host = url_.host, .port = std::to_string(grpc_port())};
     Result<std::string> reply = send_http2_preface(grpc);
-    if (url_.tls && reply.value_or("") != node_.grpc_settings) {
-      grpc.tls = true;
+    if (url_.use_tls && reply.value_or("") != node_.grpc_settings) {
+      grpc.use_tls = true;
       if (auto encrypted = send_http2_preface(grpc)) reply = std::move(encrypted);
     }
     if (reply && *reply == node_.grpc_settings)
@@ -496,13 +496,13 @@ class ProxyChecker {
                         .grpc_port = grpc_port()});
   }
 
-  std::string url_setting() const { return "server.url: " + url_.origin() + url_.path; }
+  std::string url_setting() const { return "server.url: " + url_.origin() + url_.base_path; }
 
   std::string explain_not_found(const http::ClientResponse& response) const {
-    if (url_.path.empty() || !http::parse_response_error(response).is<errors::NoResourceAtPath>())
+    if (url_.base_path.empty() || !http::parse_response_error(response).is<errors::NoResourceAtPath>())
       return tr("the proxy at {} has no route to a node; have it forward all paths under that URL",
                         options_.url);
-    return tr("a node answers, but does not know the path {}; set {}", url_.path, url_setting());
+    return tr("a node answers, but does not know the path {}; set {}", url_.base_path, url_setting());
   }
 
   Result<std::string> send_http2_preface(const http::ServerUrl& server) const {
@@ -525,13 +525,13 @@ class ProxyChecker {
 
 }  // namespace
 
-Result<> run_proxy_checks(const http::ClientOptions& options, const std::function<void(ProxyType)>& on_proxy,
+Result<> run_proxy_checks(const http::ClientOptions& options, const std::function<void(ProxyType)>& on_proxy_detected,
                    const std::function<void(const Finding&)>& on_finding) {
   TRY(http::ServerUrl url, http::parse_server_url(options.url));
   TRY(http::Client client, http::Client::create(options));
   ProxyChecker checker(options, std::move(url), std::move(client));
   TRY(const ProxyType proxy, checker.connect());
-  on_proxy(proxy);
+  on_proxy_detected(proxy);
   const auto report = [&](std::string_view name, std::optional<Finding> finding) {
     if (!finding) return;
     finding->check_name = name;

@@ -63,7 +63,7 @@ Result<int> run_doctor(Session& session, const std::string& url_argument) {
   TRY(const TlsFiles tls, session.tls_files());
   constexpr std::size_t kMaxResponse = 16u << 20;
   const http::ClientOptions options{
-      .url = url, .ca_file = tls.ca_file, .cert_file = tls.cert_file, .key_file = tls.key_file, .max_body_bytes = kMaxResponse};
+      .url = url, .ca_file = tls.ca_file, .certificate_file = tls.cert_file, .key_file = tls.key_file, .max_body_bytes = kMaxResponse};
 
   const auto show = [&](const std::string& text) {
     if (session.output_format != OutputFormat::table) return;

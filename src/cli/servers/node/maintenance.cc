@@ -16,25 +16,25 @@ Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
   TRY(const node::Settings settings, load_node_settings_without_vault(options));
   const SystemClock clock;
   TRY(node::MaintenanceResult result, node::preview_maintenance(settings, clock.wall_time()));
-  const bool will_reclaim = result.space_before.should_vacuum();
+  const bool will_reclaim = result.usage_before.should_vacuum();
   if (!session.dry_run) {
     TRY(result, node::run_maintenance(settings, clock.wall_time(), {}));
   }
   boost::json::array removed;
   std::string text =
-      tr("state: {}, of which {} unused\n", format_size(result.space_after.total_bytes), format_size(result.space_after.free_bytes));
+      tr("state: {}, of which {} unused\n", format_size(result.usage_after.total_bytes), format_size(result.usage_after.free_bytes));
   if (session.dry_run && will_reclaim) text += tr("  unused space will be reclaimed\n");
-  for (const node::ObsoleteFile& leftover : result.removed) {
+  for (const node::ObsoleteFile& leftover : result.removed_files) {
     removed.push_back(
-        {{"path", leftover.path.string()}, {"bytes", leftover.bytes}, {"why", format_message(leftover.reason, ErrorLanguage::english)}});
-    const std::string path = leftover.path.string(), size = format_size(leftover.bytes), reason = localize_phrase(leftover.reason);
+        {{"path", leftover.path.string()}, {"bytes", leftover.size_bytes}, {"why", format_message(leftover.reason, ErrorLanguage::english)}});
+    const std::string path = leftover.path.string(), size = format_size(leftover.size_bytes), reason = localize_phrase(leftover.reason);
     text += session.dry_run ? tr("would remove {} ({}, {})\n", path, size, reason)
                             : tr("removed {} ({}, {})\n", path, size, reason);
   }
   return session.print({{"dry_run", session.dry_run},
-                        {"due", session.dry_run && (will_reclaim || !result.removed.empty())},
-                        {"state_bytes", result.space_after.total_bytes},
-                        {"unused_bytes", result.space_after.free_bytes},
+                        {"due", session.dry_run && (will_reclaim || !result.removed_files.empty())},
+                        {"state_bytes", result.usage_after.total_bytes},
+                        {"unused_bytes", result.usage_after.free_bytes},
                         {"removed", removed}},
                        [&] { return text; });
 }

@@ -23,12 +23,12 @@ Result<> print_metrics_reference(Session& session) {
     metrics.push_back({{"name", metric.name},
                        {"type", to_string(metric.type)},
                        {"unit", metric.unit},
-                       {"labels", split_to_json_array(metric.labels)},
+                       {"labels", split_to_json_array(metric.label_names)},
                        {"exported", to_string(metric.export_condition)},
                        {"help", metric.help}});
   }
   for (const monitoring::LabelInfo& label : monitoring::label_catalog())
-    labels.push_back({{"name", label.name}, {"values", label.values}, {"most", label.max_cardinality}});
+    labels.push_back({{"name", label.name}, {"values", label.values_description}, {"most", label.max_cardinality}});
   return session.print({{"metrics", std::move(metrics)}, {"labels", std::move(labels)}},
                        [] { return monitoring::render_metrics_reference(); });
 }

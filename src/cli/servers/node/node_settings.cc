@@ -24,7 +24,7 @@ void add_node_options(CLI::App& command, const std::shared_ptr<NodeOptions>& opt
 
 Result<node::Settings> load_node_settings(const NodeOptions& options) {
   TRY(node::Settings settings, load_node_settings_without_vault(options));
-  TRYV(node::decrypt_with_vault(settings));
+  TRYV(node::decrypt_secrets_with_vault(settings));
   return settings;
 }
 

@@ -40,8 +40,8 @@ bool is_mounted(const std::string& path) {
 
 Result<> check_without_files(Session& session, const std::string& file, const std::string& not_mounted) {
   std::set<std::string> secret_files;  // their variables
-  for (const node::Setting& setting : node::all_settings()) {
-    if (!setting.secret) continue;
+  for (const node::SettingDescriptor& setting : node::all_settings()) {
+    if (!setting.is_secret) continue;
     for (const std::string& variable : setting.environment_variables())
       secret_files.insert(variable + "_FILE");
   }
@@ -66,13 +66,13 @@ Result<> check_settings(Session& session, const std::string& file, const std::ve
     warnings.emplace_back(format_message(warning, ErrorLanguage::english));
     lines += tr("warning: {}\n", localize_phrase(warning));
   };
-  for (const Error& warning : node::secret_file_warnings(*settings))
+  for (const Error& warning : node::collect_secret_file_warnings(*settings))
     add(warning);
-  const std::vector<node::Certificate> certificates = node::load_certificates(*settings);
-  for (const node::Certificate& certificate : certificates)
+  const std::vector<node::ConfiguredCertificate> certificates = node::load_certificates(*settings);
+  for (const node::ConfiguredCertificate& certificate : certificates)
     if (const auto warning = node::certificate_expiry_warning(certificate, SystemClock().wall_time())) add(*warning);
   if (const auto warning = node::certificate_hostname_warning(*settings, certificates)) add(*warning);
-  for (const ErrorValue& exposure : node::security_warnings(*settings))
+  for (const ErrorValue& exposure : node::collect_security_warnings(*settings))
     add(exposure);
   return session.print({{"file", file}, {"valid", true}, {"warnings", warnings}},
                        [&] { return lines + tr("{}: valid\n", settings_display_name(file)); });
@@ -103,22 +103,22 @@ Result<> show_settings(Session& session, const std::string& file) {
   if (!settings) return usage_error(std::move(settings).error());
   if (session.output_format != OutputFormat::json) return write_stdout(node::format_settings(*settings));
   boost::json::object out;
-  for (const node::Setting& setting : node::all_settings()) {
+  for (const node::SettingDescriptor& setting : node::all_settings()) {
     const std::string name(setting.name), value = setting.get(*settings);
-    out[name] = {{"value", setting.secret && !value.empty() ? "***" : value}, {"origin", settings->origins.at(name)}};
+    out[name] = {{"value", setting.is_secret && !value.empty() ? "***" : value}, {"origin", settings->origin_by_setting.at(name)}};
   }
   return session.print(out, {});
 }
 
 Result<> print_settings_reference(Session& session) {
   boost::json::array out;
-  for (const node::Setting& setting : node::all_settings()) {
+  for (const node::SettingDescriptor& setting : node::all_settings()) {
     const std::vector<std::string> variables = setting.environment_variables();
     out.push_back({{"name", setting.name},
                    {"default", setting.default_description.empty() ? setting.default_value : setting.default_description},
                    {"meaning", setting.description},
-                   {"secret", setting.secret},
-                   {"flag", setting.flag()},
+                   {"secret", setting.is_secret},
+                   {"flag", setting.flag_name()},
                    {"variables", boost::json::array(variables.begin(), variables.end())}});
   }
   return session.print(out, [] { return node::render_settings_reference(); });

@@ -11,7 +11,7 @@ namespace {
 TEST(SettingsTexts, OfInvalidValuesAreTranslated) {
   set_language("zh_CN");
   node::Settings settings{};
-  for (const node::Setting& setting : node::all_settings()) {
+  for (const node::SettingDescriptor& setting : node::all_settings()) {
     for (const char* value : {"", "0", "99999999999", "a b", "a:0", "a,,b", "a=1,a=2", "10.0.0.1/8", "0 0 31 2 *"}) {
       const auto done = setting.set(settings, value);
       if (done) continue;

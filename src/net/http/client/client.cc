@@ -89,12 +89,12 @@ struct VerifyFailure {
 };
 
 ErrorValue time_or_unknown(std::optional<Timestamp> time) {
-  return time ? ErrorValue(format_time(*time)) : ErrorValue(errors::DistrustUnknownTime{});
+  return time ? ErrorValue(format_timestamp(*time)) : ErrorValue(errors::DistrustUnknownTime{});
 }
 
 // The reason, and the solution: renew the certificate, use the right CA, or correct a clock.
 LocalizedMessage describe_verify_failure(const VerifyFailure& failure, const ClientOptions& options, const std::string& host) {
-  const std::string now = format_time(SystemClock().wall_time());
+  const std::string now = format_timestamp(SystemClock().wall_time());
   switch (failure.reason) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
       if (failure.is_ca) return errors::DistrustCaExpired{.time = time_or_unknown(failure.certificate.not_after), .now = now};
@@ -128,14 +128,14 @@ bool set_expected_host(SSL* session, const std::string& host) {
 }
 
 Result<> load_client_certificate(ssl::context& context, const ClientOptions& options) {
-  if (options.cert_file.empty() && options.key_file.empty()) return {};
-  if (options.cert_file.empty() || options.key_file.empty()) return fail(errors::ClientCertificateIncomplete{});
+  if (options.certificate_file.empty() && options.key_file.empty()) return {};
+  if (options.certificate_file.empty() || options.key_file.empty()) return fail(errors::ClientCertificateIncomplete{});
   error_code error;
-  context.use_certificate_chain_file(options.cert_file, error);
+  context.use_certificate_chain_file(options.certificate_file, error);
   if (!error) context.use_private_key_file(options.key_file, ssl::context::pem, error);
   if (!error) return {};
   return fail(errors::ClientCertificateUnreadable{
-      .certificate = options.cert_file, .key = options.key_file, .cause = error.message()});
+      .certificate = options.certificate_file, .key = options.key_file, .cause = error.message()});
 }
 
 // Values come from variables and files. A line break would begin another header.
@@ -182,11 +182,11 @@ struct Client::Impl {
   Result<> connect(SteadyTime deadline);
   std::string get_channel_binding();
   void select_token();
-  Result<ClientResponse> send_once(const ClientRequest& request, const BodyCallback& on_bytes, bool& nothing_received);
-  Result<ClientResponse> send_with_reconnect(const ClientRequest& request, const BodyCallback& on_bytes);
-  Result<ClientResponse> send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_bytes);
+  Result<ClientResponse> send_once(const ClientRequest& request, const BodyCallback& on_chunk, bool& nothing_received);
+  Result<ClientResponse> send_with_reconnect(const ClientRequest& request, const BodyCallback& on_chunk);
+  Result<ClientResponse> send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_chunk);
   template <class Stream>
-  Result<ClientResponse> exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_bytes,
+  Result<ClientResponse> exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_chunk,
                                   bool& nothing_received);
   std::string format_request_head(const ClientRequest& request) const;
 };
@@ -204,7 +204,7 @@ Error Client::Impl::connection_error(const error_code& error, const LocalizedMes
     advice = errors::HttpServerHasNoHttps{};
   } else if (error.category() == asio::error::get_ssl_category()) {
     advice = errors::HttpTryPlain{};
-  } else if (!url.tls && operation.reason == errors::HttpAsk::kReason && is_connection_closed(error)) {
+  } else if (!url.use_tls && operation.reason == errors::HttpAsk::kReason && is_connection_closed(error)) {
     advice = errors::HttpTryHttps{};
   } else if (error == beast_http::error::bad_version || error == beast_http::error::end_of_stream) {
     advice = errors::HttpCheckScheme{};
@@ -233,7 +233,7 @@ Result<> Client::Impl::connect(SteadyTime deadline) {
   ::fcntl(stream->socket().native_handle(), F_SETFD, FD_CLOEXEC);  // not inherited by child processes
   stream->socket().set_option(asio::ip::tcp::no_delay(true), error);
   buffer.clear();
-  if (!url.tls) {
+  if (!url.use_tls) {
     plain = std::move(stream);
     return {};
   }
@@ -286,7 +286,7 @@ void Client::Impl::select_token() {
 
 std::string Client::Impl::format_request_head(const ClientRequest& request) const {
   std::string out =
-      fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\n", request.method, url.path, request.target, url.authority());
+      fmt::format("{} {}{} HTTP/1.1\r\nHost: {}\r\n", request.method, url.base_path, request.target, url.authority());
   if (!options.bearer_token.empty()) out += fmt::format("Authorization: Bearer {}\r\n", options.bearer_token);
   for (const auto* const headers : {&options.headers, &request.headers}) {
     for (const auto& [name, value] : *headers)
@@ -299,7 +299,7 @@ std::string Client::Impl::format_request_head(const ClientRequest& request) cons
 }
 
 template <class Stream>
-Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_bytes,
+Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientRequest& request, const BodyCallback& on_chunk,
                                               bool& nothing_received) {
   const SteadyTime deadline = SteadyTime::clock::now() + options.timeout + request.long_poll_timeout;
   lowest_layer().expires_at(deadline);
@@ -327,18 +327,18 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
   while (!parser.is_done()) {
     parser.get().body().data = chunk.data();
     parser.get().body().size = chunk.size();
-    if (on_bytes) lowest_layer().expires_after(options.timeout + request.long_poll_timeout);
+    if (on_chunk) lowest_layer().expires_after(options.timeout + request.long_poll_timeout);
     error = run([&](auto done) { beast_http::async_read_some(stream, buffer, parser, done); });
     if (error == beast_http::error::need_buffer) error = {};
     const std::string_view bytes(chunk.data(), chunk.size() - parser.get().body().size);
-    if (!on_bytes || response.status >= 400) {
+    if (!on_chunk || response.status >= 400) {
       response.body += bytes;
-    } else if (!bytes.empty() && !on_bytes(bytes)) {
+    } else if (!bytes.empty() && !on_chunk(bytes)) {
       disconnect();
       return response;
     }
     // The stream's timeout does not end a read that always receives some bytes.
-    if (!error && !on_bytes && SteadyTime::clock::now() >= deadline) error = beast::error::timeout;
+    if (!error && !on_chunk && SteadyTime::clock::now() >= deadline) error = beast::error::timeout;
     if (error) return fail(connection_error(error, errors::HttpReceive{}));
     if (response.body.size() > options.max_body_bytes)
       return fail(errors::ServerResponseTooLarge{.url = options.url, .limit = options.max_body_bytes});
@@ -347,7 +347,7 @@ Result<ClientResponse> Client::Impl::exchange(Stream& stream, const ClientReques
   return response;
 }
 
-Result<ClientResponse> Client::Impl::send_once(const ClientRequest& request, const BodyCallback& on_bytes,
+Result<ClientResponse> Client::Impl::send_once(const ClientRequest& request, const BodyCallback& on_chunk,
                                           bool& nothing_received) {
   nothing_received = false;
   if (!connected()) {
@@ -362,31 +362,31 @@ Result<ClientResponse> Client::Impl::send_once(const ClientRequest& request, con
       TRYV(validate_header_value(name, value));
   }
   auto response =
-      tls ? exchange(*tls, request, on_bytes, nothing_received) : exchange(*plain, request, on_bytes, nothing_received);
+      tls ? exchange(*tls, request, on_chunk, nothing_received) : exchange(*plain, request, on_chunk, nothing_received);
   if (!response) disconnect();
   return response;
 }
 
 // The server may close a kept-alive connection at the moment of the next request.
-Result<ClientResponse> Client::Impl::send_with_reconnect(const ClientRequest& request, const BodyCallback& on_bytes) {
+Result<ClientResponse> Client::Impl::send_with_reconnect(const ClientRequest& request, const BodyCallback& on_chunk) {
   if (connected() && is_closed_by_server()) disconnect();
   const bool reused = connected();
   bool nothing_received = false;
-  auto response = send_once(request, on_bytes, nothing_received);
+  auto response = send_once(request, on_chunk, nothing_received);
   if (response || !reused || !nothing_received || response.error().code == Code::timeout || !is_idempotent(request))
     return response;
-  return send_once(request, on_bytes, nothing_received);
+  return send_once(request, on_chunk, nothing_received);
 }
 
-Result<ClientResponse> Client::Impl::send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_bytes) {
-  if (!options.token_provider) return send_with_reconnect(request, on_bytes);
+Result<ClientResponse> Client::Impl::send_with_token_refresh(const ClientRequest& request, const BodyCallback& on_chunk) {
+  if (!options.token_provider) return send_with_reconnect(request, on_chunk);
   TRY(options.bearer_token, options.token_provider());
-  auto response = send_with_reconnect(request, on_bytes);
+  auto response = send_with_reconnect(request, on_chunk);
   if (!response || response->status != 401) return response;
   TRY(std::string renewed, options.token_provider());
   if (renewed == options.bearer_token) return response;
   options.bearer_token = std::move(renewed);
-  return send_with_reconnect(request, on_bytes);
+  return send_with_reconnect(request, on_chunk);
 }
 
 std::string_view ClientResponse::header(std::string_view name) const {
@@ -404,7 +404,7 @@ Result<Client> Client::create(ClientOptions options) {
   auto impl = std::make_unique<Impl>();
   TRY(impl->url, parse_server_url(options.url));
   impl->options = std::move(options);
-  if (impl->url.tls) {
+  if (impl->url.use_tls) {
     auto& context = impl->tls_context.emplace(ssl::context::tls_client);
     SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_2_VERSION);
     SSL_CTX_set_cipher_list(context.native_handle(), kTls12Ciphers);
@@ -434,16 +434,16 @@ Result<ClientResponse> Client::send(const ClientRequest& request) {
   return impl_->send_with_token_refresh(request, {});
 }
 
-Result<ClientResponse> Client::stream(const ClientRequest& request, const BodyCallback& on_bytes) {
-  return impl_->send_with_token_refresh(request, on_bytes);
+Result<ClientResponse> Client::send_streaming(const ClientRequest& request, const BodyCallback& on_chunk) {
+  return impl_->send_with_token_refresh(request, on_chunk);
 }
 
-Result<std::string> Client::exchange_raw(std::string_view bytes, std::size_t response_bytes) {
+Result<std::string> Client::exchange_raw(std::string_view raw_request, std::size_t response_bytes) {
   impl_->disconnect();
   TRYV(impl_->connect(SteadyTime::clock::now() + impl_->options.timeout));
   std::string received;
   const auto exchange = [&](auto& stream) {
-    const error_code write_error = impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(bytes), done); });
+    const error_code write_error = impl_->run([&](auto done) { asio::async_write(stream, asio::buffer(raw_request), done); });
     if (write_error) return write_error;
     return impl_->run([&](auto done) { asio::async_read(stream, asio::dynamic_buffer(received, response_bytes), done); });
   };
@@ -485,7 +485,7 @@ Error parse_response_error(const ClientResponse& response) {
       .error();
 }
 
-std::vector<std::pair<std::string, std::string>> instance_headers() {
+std::vector<std::pair<std::string, std::string>> instance_headers_from_env() {
   std::vector<std::pair<std::string, std::string>> headers;
   for (const auto& [variable, header] : {std::pair("CONFIG_CENTER_INSTANCE", "X-Config-Instance"),
                                          std::pair("CONFIG_CENTER_LABELS", "X-Config-Labels")}) {

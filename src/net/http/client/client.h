@@ -30,9 +30,9 @@ struct ClientResponse {
   std::string_view header(std::string_view name) const;
 };
 
-// Sends a request without a token over the new connection. `channel`: see net/http/transport/channel_binding.h.
+// Sends a request without a token over the new connection. `channel_binding`: see net/http/transport/channel_binding.h.
 using UnauthenticatedSender = std::function<Result<ClientResponse>(const ClientRequest&)>;
-using TokenSelector = std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel)>;
+using TokenSelector = std::function<std::string(const UnauthenticatedSender& send_request, const std::string& channel_binding)>;
 
 struct ClientOptions {
   std::string url = "http://127.0.0.1:8848";  // see url.h; its path is put before each target
@@ -42,7 +42,7 @@ struct ClientOptions {
   // changed: it may have expired during a long poll. Its errors are those of the request.
   std::function<Result<std::string>()> token_provider{};
   std::string ca_file;              // PEM; empty: the system's authorities
-  std::string cert_file, key_file;  // PEM; certificate of the client; empty: none
+  std::string certificate_file, key_file;  // PEM; certificate of the client; empty: none
   // For each request, in addition to `long_poll_timeout`. Slightly longer than the server's own time limit, whose error message has
   // more details.
   std::chrono::milliseconds timeout{35'000};
@@ -52,7 +52,7 @@ struct ClientOptions {
 
 // The headers X-Config-Instance and X-Config-Labels, by which gray releases select instances. Their values are in the
 // variables CONFIG_CENTER_INSTANCE and CONFIG_CENTER_LABELS.
-std::vector<std::pair<std::string, std::string>> instance_headers();
+std::vector<std::pair<std::string, std::string>> instance_headers_from_env();
 
 class Client {
  public:
@@ -65,11 +65,11 @@ class Client {
   // Returns a response with any status. Errors: unavailable or timeout without a response, with the url and what to do;
   // unauthenticated when one side does not trust the other's certificate, so that a retry does not help.
   Result<ClientResponse> send(const ClientRequest& request);
-  // For event streams: `on_bytes` gets the body in pieces. It returns false to stop.
-  Result<ClientResponse> stream(const ClientRequest& request, const std::function<bool(std::string_view)>& on_bytes);
+  // For event streams: `on_chunk` gets the body in pieces. It returns false to stop.
+  Result<ClientResponse> send_streaming(const ClientRequest& request, const std::function<bool(std::string_view)>& on_chunk);
   // For a greeting in another protocol: sends the bytes on a new connection, and returns the first `response_bytes` bytes of
   // the reply; fewer if the server stops earlier.
-  Result<std::string> exchange_raw(std::string_view bytes, std::size_t response_bytes);
+  Result<std::string> exchange_raw(std::string_view raw_request, std::size_t response_bytes);
   // This end of the open connection, as Request::peer() has it at the server; "" without a connection.
   std::string local_endpoint() const;
   // Replaces ClientOptions::timeout for the following requests.

@@ -25,7 +25,7 @@ using ::testing::HasSubstr;
 TEST(ServerUrl, ParsesSchemeHostAndPort) {
   const auto url = parse_server_url("http://127.0.0.1:8848/");
   ASSERT_TRUE(url);
-  EXPECT_FALSE(url->tls);
+  EXPECT_FALSE(url->use_tls);
   EXPECT_EQ(url->host, "127.0.0.1");
   EXPECT_EQ(url->port, "8848");
   EXPECT_EQ(url->authority(), "127.0.0.1:8848");
@@ -39,7 +39,7 @@ TEST(ServerUrl, MayHaveThePathOfAProxy) {
   const auto url = parse_server_url("https://[::1]:443/tools/config/");
   ASSERT_TRUE(url);
   EXPECT_EQ(url->origin(), "https://[::1]");
-  EXPECT_EQ(url->path, "/tools/config");
+  EXPECT_EQ(url->base_path, "/tools/config");
 }
 
 TEST(ServerUrl, RejectsInvalidUrls) {
@@ -77,7 +77,7 @@ TEST(ErrorOf, ReturnsTheErrorOfTheServer) {
   Error error = parse_response_error(response);
   EXPECT_EQ(error.code, Code::conflict);
   EXPECT_EQ(error.message, "it changed");
-  EXPECT_EQ(error.details, R"({"revision":9})");
+  EXPECT_EQ(error.details_json, R"({"revision":9})");
 }
 
 TEST(ErrorOf, DerivesAnErrorFromTheStatusOfOtherServers) {
@@ -108,7 +108,7 @@ struct HttpClient : ServerTest {
       co_return Response(204);
     });
     router.add(Method::get, "/stream", [](Request&) -> Task<Response> {
-      co_return Response(200).stream([](StreamWriter& writer) -> Task<> {
+      co_return Response(200).set_body_producer([](StreamWriter& writer) -> Task<> {
         for (int i = 0; i < 1000; ++i) {
           if (!co_await writer.write("line " + std::to_string(i) + "\n")) co_return;
         }
@@ -215,7 +215,7 @@ TEST_F(HttpClient, StreamsUntilStopped) {
   start();
   Client http_client = client();
   std::string all;
-  const auto whole = http_client.stream({.target = "/stream"}, [&](std::string_view bytes) {
+  const auto whole = http_client.send_streaming({.target = "/stream"}, [&](std::string_view bytes) {
     all += bytes;
     return true;
   });
@@ -223,7 +223,7 @@ TEST_F(HttpClient, StreamsUntilStopped) {
   EXPECT_TRUE(all.starts_with("line 0\nline 1\n"));
   EXPECT_TRUE(all.ends_with("line 999\n"));
   int calls = 0;
-  EXPECT_TRUE(http_client.stream({.target = "/stream"}, [&](std::string_view) {
+  EXPECT_TRUE(http_client.send_streaming({.target = "/stream"}, [&](std::string_view) {
     ++calls;
     return false;
   }));
@@ -234,7 +234,7 @@ TEST_F(HttpClient, StreamsUntilStopped) {
 TEST_F(HttpClient, ReadsTheErrorOfARejectedStream) {
   start();
   Client http_client = client();
-  const auto refused = http_client.stream({.target = "/fails"}, [](std::string_view) { return true; });
+  const auto refused = http_client.send_streaming({.target = "/fails"}, [](std::string_view) { return true; });
   ASSERT_TRUE(refused);
   EXPECT_EQ(parse_response_error(*refused).code, Code::not_found);
 }
@@ -316,7 +316,7 @@ TEST_F(Https, StreamsResponses) {
   start();
   Client http_client = secure();
   std::string all;
-  EXPECT_TRUE(http_client.stream({.target = "/stream"}, [&](std::string_view bytes) {
+  EXPECT_TRUE(http_client.send_streaming({.target = "/stream"}, [&](std::string_view bytes) {
     all += bytes;
     return true;
   }));
@@ -432,12 +432,12 @@ TEST_F(Https, RequiresClientCertificatesIfItHasAnAuthorityForThem) {
   EXPECT_THAT(refused.error().message, HasSubstr("--cert-file"));
   authority.issue("client");
   const std::string certificate = authority.certificate_file("client"), key = authority.key_file("client");
-  const auto response = secure({.cert_file = certificate, .key_file = key}).send({.target = "/hello"});
+  const auto response = secure({.certificate_file = certificate, .key_file = key}).send({.target = "/hello"});
   ASSERT_TRUE(response) << response.error().message;
   EXPECT_EQ(response->body, "hello");
   for (const auto& [cert_file, key_file] :
        {std::pair(certificate, std::string()), std::pair(certificate, authority.key_file("server"))}) {
-    const auto created = Client::create({.url = "https://127.0.0.1:1", .cert_file = cert_file, .key_file = key_file});
+    const auto created = Client::create({.url = "https://127.0.0.1:1", .certificate_file = cert_file, .key_file = key_file});
     ASSERT_FALSE(created);
     EXPECT_EQ(created.error().code, Code::invalid_argument);
   }
@@ -460,7 +460,7 @@ TEST_F(Https, StopsImmediatelyAfterAStream) {
   auto started = stop_begins.get_future();
   const auto gate = std::make_shared<asio::steady_timer>(io, asio::steady_timer::time_point::max());
   router.add(Method::get, "/events", [&](Request&) -> Task<Response> {
-    co_return Response(200).stream([&](StreamWriter& writer) -> Task<> {
+    co_return Response(200).set_body_producer([&](StreamWriter& writer) -> Task<> {
       co_await writer.write("first\n");
       stop_begins.set_value();
       boost::system::error_code error;
@@ -471,7 +471,7 @@ TEST_F(Https, StopsImmediatelyAfterAStream) {
   std::string all;
   Client http_client = secure();  // this client keeps its connection open
   std::thread reading([&] {
-    EXPECT_TRUE(http_client.stream({.target = "/events"}, [&](std::string_view bytes) {
+    EXPECT_TRUE(http_client.send_streaming({.target = "/events"}, [&](std::string_view bytes) {
       all += bytes;
       return true;
     }));

@@ -23,12 +23,12 @@ bool starts_with_ignore_case(std::string_view text, std::string_view prefix) {
 
 std::string ServerUrl::authority() const {
   std::string out = host.contains(':') ? fmt::format("[{}]", host) : host;
-  if (port != (tls ? "443" : "80")) out += ":" + port;
+  if (port != (use_tls ? "443" : "80")) out += ":" + port;
   return out;
 }
 
 std::string ServerUrl::origin() const {
-  return fmt::format("{}{}", tls ? kHttpsPrefix : kHttpPrefix, authority());
+  return fmt::format("{}{}", use_tls ? kHttpsPrefix : kHttpPrefix, authority());
 }
 
 Result<> validate_base_path(std::string_view path) {
@@ -57,7 +57,7 @@ Result<ServerUrl> parse_server_url(std::string_view text) {
   ServerUrl url;
   std::string_view rest = text;
   if (starts_with_ignore_case(rest, kHttpsPrefix)) {
-    url.tls = true;
+    url.use_tls = true;
     rest.remove_prefix(kHttpsPrefix.size());
   } else if (starts_with_ignore_case(rest, kHttpPrefix)) {
     rest.remove_prefix(kHttpPrefix.size());
@@ -66,10 +66,10 @@ Result<ServerUrl> parse_server_url(std::string_view text) {
   }
   if (rest.ends_with('/')) rest.remove_suffix(1);
   if (rest.find_first_of("?#@") != std::string_view::npos) return invalid_url_error(errors::ServerUrlHasMore{});
-  url.path = rest.substr(std::min(rest.find('/'), rest.size()));
-  rest.remove_suffix(url.path.size());
-  if (const Result<> plain = validate_base_path(url.path); !plain) return invalid_url_error(plain.error());
-  url.port = url.tls ? "443" : "80";
+  url.base_path = rest.substr(std::min(rest.find('/'), rest.size()));
+  rest.remove_suffix(url.base_path.size());
+  if (const Result<> plain = validate_base_path(url.base_path); !plain) return invalid_url_error(plain.error());
+  url.port = url.use_tls ? "443" : "80";
 
   std::string_view port;
   bool has_port = false;

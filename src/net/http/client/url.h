@@ -9,10 +9,10 @@
 namespace cc::http {
 
 struct ServerUrl {
-  bool tls = false;
+  bool use_tls = false;
   std::string host;  // without the brackets of an IPv6 address
   std::string port;
-  std::string path{};  // below which a proxy serves the nodes: "/config", or ""
+  std::string base_path{};  // below which a proxy serves the nodes: "/config", or ""
 
   std::string authority() const;  // for the Host header; omits the default port
   std::string origin() const;     // "https://host:8443"

@@ -2,7 +2,7 @@
 // memory for one piece only.
 //
 //   CO_TRYV(request.reserve_response_memory(what it needs until its end));
-//   co_return co_await stream_chunks(std::move(response), [text] { return text->next(); });
+//   co_return co_await make_chunked_response(std::move(response), [text] { return text->producer(); });
 #pragma once
 
 #include <cstddef>
@@ -19,13 +19,13 @@ struct Chunk {
   static constexpr std::size_t kTargetBytes = 256u << 10;  // target size of a piece in bytes
 
   std::string bytes;
-  bool last = false;
+  bool is_last = false;
 };
 using ChunkProducer = std::function<Task<Result<Chunk>>()>;
 
 // Sends the pieces as the body of `response`: as a normal response when there is only one, otherwise as a stream.
 // Returns an error of the first piece; a later error closes the connection, so that the client notices it.
-Task<Result<Response>> stream_chunks(Response response, ChunkProducer next);
+Task<Result<Response>> make_chunked_response(Response response, ChunkProducer producer);
 
 // For pieces that are quickly built on the I/O thread.
 inline Task<Result<Chunk>> make_ready_chunk(Result<Chunk> chunk) {

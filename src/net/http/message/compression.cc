@@ -68,23 +68,23 @@ void AcceptedEncodings::add(std::string_view field_value) {
     const auto semicolon = std::min(element.find(';'), element.size());
     const std::string_view name = trim_whitespace(element.substr(0, semicolon));
     const short weight = parse_quality(element.substr(std::min(semicolon + 1, element.size())));
-    if (equals_ignore_case(name, "gzip") || equals_ignore_case(name, "x-gzip")) gzip_ = weight;
-    if (equals_ignore_case(name, "zstd")) zstd_ = weight;
-    if (equals_ignore_case(name, kDczEncoding)) dcz_ = weight;
-    if (equals_ignore_case(name, "identity")) identity_ = weight;
-    if (name == "*") any_ = weight;
+    if (equals_ignore_case(name, "gzip") || equals_ignore_case(name, "x-gzip")) gzip_weight_ = weight;
+    if (equals_ignore_case(name, "zstd")) zstd_weight_ = weight;
+    if (equals_ignore_case(name, kDczEncoding)) dcz_weight_ = weight;
+    if (equals_ignore_case(name, "identity")) identity_weight_ = weight;
+    if (name == "*") wildcard_weight_ = weight;
   }
 }
 
 ContentEncoding AcceptedEncodings::preferred() const {
-  const short zstd = zstd_ >= 0 ? zstd_ : any_;
-  const short gzip = gzip_ >= 0 ? gzip_ : any_;
+  const short zstd = zstd_weight_ >= 0 ? zstd_weight_ : wildcard_weight_;
+  const short gzip = gzip_weight_ >= 0 ? gzip_weight_ : wildcard_weight_;
   const short best = std::max(zstd, gzip);
-  if (best <= 0 || identity_ > best) return ContentEncoding::identity;
+  if (best <= 0 || identity_weight_ > best) return ContentEncoding::identity;
   return zstd >= gzip ? ContentEncoding::zstd : ContentEncoding::gzip;
 }
 
-std::string encode(std::string_view bytes, ContentEncoding encoding) {
+std::string encode_content(std::string_view bytes, ContentEncoding encoding) {
   switch (encoding) {
     case ContentEncoding::gzip:
       return encode_gzip(bytes);
@@ -122,19 +122,19 @@ std::string_view to_string(ContentEncoding encoding) {
 }
 
 bool is_compressible(const Response& response) {
-  const std::size_t size = response.bytes().size();
-  return size >= kMinCompressBytes && size <= kMaxCompressBytes && !response.stream() && response.header("Content-Encoding").empty() &&
+  const std::size_t size = response.body().size();
+  return size >= kMinCompressBytes && size <= kMaxCompressBytes && !response.body_producer() && response.header("Content-Encoding").empty() &&
          is_compressible_type(response.header("Content-Type")) && !response.header("Cache-Control").contains("no-transform");
 }
 
-void compress(Response& response, ContentEncoding encoding) {
-  std::string compressed = compress_if_smaller(response.bytes(), encoding);
-  if (!compressed.empty()) response.header("Content-Encoding", to_string(encoding)).body(std::move(compressed));
+void compress_body(Response& response, ContentEncoding encoding) {
+  std::string compressed = compress_if_smaller(response.body(), encoding);
+  if (!compressed.empty()) response.add_header("Content-Encoding", to_string(encoding)).set_body(std::move(compressed));
 }
 
 std::string compress_if_smaller(std::string_view text, ContentEncoding encoding) {
   if (encoding == ContentEncoding::identity || text.size() < kMinCompressBytes) return {};
-  std::string compressed = encode(text, encoding);
+  std::string compressed = encode_content(text, encoding);
   if (compressed.size() >= text.size()) return {};
   compressed.shrink_to_fit();
   return compressed;

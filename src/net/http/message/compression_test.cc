@@ -69,37 +69,37 @@ TEST(AcceptEncoding, ReportsWhetherGzipIsAccepted) {
 
 TEST(Compress, DecompressesOnlyItsOwnFormats) {
   for (const std::string& text : {std::string(), std::string("short"), properties(), std::string(1u << 20, 'x')})
-    EXPECT_EQ(decode_gzip(encode(text, ContentEncoding::gzip)), text);
+    EXPECT_EQ(decode_gzip(encode_content(text, ContentEncoding::gzip)), text);
   EXPECT_EQ(decode_gzip("no gzip"), "");
-  EXPECT_EQ(decode_gzip(encode(properties(), ContentEncoding::gzip).substr(0, 50)), "");
+  EXPECT_EQ(decode_gzip(encode_content(properties(), ContentEncoding::gzip).substr(0, 50)), "");
 }
 
 TEST(Compress, CompressesTextAndSetsTheHeader) {
   const std::string text = properties();
   for (const ContentEncoding coding : {ContentEncoding::gzip, ContentEncoding::zstd}) {
-    Response response = Response::text(200, text).header("ETag", "\"7\"");
+    Response response = Response::text(200, text).add_header("ETag", "\"7\"");
     ASSERT_TRUE(is_compressible(response));
-    compress(response, coding);
-    EXPECT_LT(response.bytes().size(), text.size() / 2);
+    compress_body(response, coding);
+    EXPECT_LT(response.body().size(), text.size() / 2);
     EXPECT_EQ(response.header("Content-Encoding"), coding == ContentEncoding::gzip ? "gzip" : "zstd");
     EXPECT_EQ(response.header("ETag"), "\"7\"");
-    const std::string bytes(response.bytes());
+    const std::string bytes(response.body());
     EXPECT_EQ(coding == ContentEncoding::gzip ? gunzip(bytes, text.size()) : zstd_decompress(bytes, text.size()), text);
   }
 }
 
 TEST(Compress, SkipsBodiesThatWouldNotBecomeSmaller) {
   EXPECT_FALSE(is_compressible(Response::text(200, std::string(1000, 'x'))));
-  EXPECT_FALSE(is_compressible(Response(200).header("Content-Type", "image/png").body(properties())));
-  EXPECT_FALSE(is_compressible(Response::text(200, properties()).header("Cache-Control", "no-cache, no-transform")));
+  EXPECT_FALSE(is_compressible(Response(200).add_header("Content-Type", "image/png").set_body(properties())));
+  EXPECT_FALSE(is_compressible(Response::text(200, properties()).add_header("Cache-Control", "no-cache, no-transform")));
 
   std::string noise;
   for (unsigned i = 0, value = 1; i < 4096; ++i, value = value * 1664525U + 1013904223U)
     noise += static_cast<char>(value >> 24);
   Response random = Response::text(200, noise);
-  compress(random, ContentEncoding::zstd);
+  compress_body(random, ContentEncoding::zstd);
   EXPECT_EQ(random.header("Content-Encoding"), "");
-  EXPECT_EQ(random.bytes(), noise);
+  EXPECT_EQ(random.body(), noise);
 }
 
 using HttpCompression = ServerTest;
@@ -107,7 +107,7 @@ using HttpCompression = ServerTest;
 TEST_F(HttpCompression, IsNegotiated) {
   const auto content = std::make_shared<std::string>(properties());
   add_route(Method::get, "/text", [&](Request&) {
-    return Response(200).header("Content-Type", "application/yaml").shared_body(content, *content);
+    return Response(200).add_header("Content-Type", "application/yaml").set_shared_body(content, *content);
   });
   start();
   RawClient client(port());

@@ -12,35 +12,35 @@ bool is_etag_character(char c) {
   return byte == 0x21 || (byte >= 0x23 && byte != 0x7f);
 }
 
-std::string_view strip_encoding_suffix(std::string_view opaque) {
+std::string_view strip_encoding_suffix(std::string_view opaque_tag) {
   for (const std::string_view encoding : {"-zstd", "-gzip", "-br"})
-    if (opaque.ends_with(encoding)) return opaque.substr(0, opaque.size() - encoding.size());
-  return opaque;
+    if (opaque_tag.ends_with(encoding)) return opaque_tag.substr(0, opaque_tag.size() - encoding.size());
+  return opaque_tag;
 }
 
 }  // namespace
 
-std::string format_etag(std::string_view opaque) {
+std::string format_etag(std::string_view opaque_tag) {
   std::string out;
-  out.reserve(opaque.size() + 2);
+  out.reserve(opaque_tag.size() + 2);
   out += '"';
-  out += opaque;
+  out += opaque_tag;
   out += '"';
   return out;
 }
 
-bool EtagList::matches_weakly(std::string_view opaque) const {
-  return is_wildcard || std::ranges::any_of(tags, [&](const Tag& tag) { return tag.opaque == opaque; });
+bool EtagList::matches_weakly(std::string_view opaque_tag) const {
+  return is_wildcard || std::ranges::any_of(tags, [&](const Tag& tag) { return tag.opaque_tag == opaque_tag; });
 }
 
-std::optional<EtagList> parse_etags(std::string_view value) {
+std::optional<EtagList> parse_etags(std::string_view header_value) {
   EtagList list;
-  if (trim_whitespace(value) == "*") {
+  if (trim_whitespace(header_value) == "*") {
     list.is_wildcard = true;
     return list;
   }
-  while (!value.empty()) {
-    std::string_view element = pop_list_element(value);
+  while (!header_value.empty()) {
+    std::string_view element = pop_list_element(header_value);
     if (element.empty()) continue;
     const bool weak = element.starts_with("W/");
     if (weak) element.remove_prefix(2);
@@ -53,10 +53,10 @@ std::optional<EtagList> parse_etags(std::string_view value) {
   return list;
 }
 
-bool if_none_match_matches(std::string_view if_none_match, std::string_view opaque) {
+bool matches_if_none_match(std::string_view if_none_match, std::string_view opaque_tag) {
   if (if_none_match.empty()) return false;
   const auto list = parse_etags(if_none_match);
-  return list && list->matches_weakly(opaque);
+  return list && list->matches_weakly(opaque_tag);
 }
 
 }  // namespace cc::http

@@ -45,29 +45,29 @@ Method to_method(beast_http::verb verb) {
 
 }  // namespace
 
-std::expected<std::size_t, RequestError> HeaderScanner::find_end(std::string_view input, const Limits& limits) {
+std::expected<std::size_t, RequestError> HeaderScanner::find_header_end(std::string_view input, const ServerLimits& limits) {
   const auto reject = [](unsigned status, Error cause) { return std::unexpected(RequestError{status, std::move(cause)}); };
   const auto reject_long_line = [&] { return reject(414, errors::RequestLineTooLong{.limit = limits.max_header_bytes / 2}); };
-  if (scanned_ == 0 && !input.empty() && !is_token_character(input.front()))
+  if (scanned_bytes_ == 0 && !input.empty() && !is_token_character(input.front()))
     return reject(400, errors::NotAnHttpRequest{});
   const std::string_view head = input.substr(0, limits.max_header_bytes);
   for (;;) {
-    const auto newline = head.find('\n', scanned_);
+    const auto newline = head.find('\n', scanned_bytes_);
     if (newline == std::string_view::npos) break;
     if (line_count_ == 0 && newline > limits.max_header_bytes / 2) return reject_long_line();
     if (newline == 0 || head[newline - 1] != '\r') return reject(400, errors::HeaderLineWithoutCrlf{});
     if (newline - line_start_ == 1) return newline + 1;
     if (line_count_ > 0 && (head[line_start_] == ' ' || head[line_start_] == '\t')) return reject(400, errors::HeaderFieldFolded{});
     if (++line_count_ > kMaxFields + 1) return reject(431, errors::TooManyHeaderFields{.limit = kMaxFields});
-    line_start_ = scanned_ = static_cast<std::uint32_t>(newline + 1);
+    line_start_ = scanned_bytes_ = static_cast<std::uint32_t>(newline + 1);
   }
-  scanned_ = static_cast<std::uint32_t>(head.size());
-  if (line_count_ == 0 && scanned_ > limits.max_header_bytes / 2) return reject_long_line();
+  scanned_bytes_ = static_cast<std::uint32_t>(head.size());
+  if (line_count_ == 0 && scanned_bytes_ > limits.max_header_bytes / 2) return reject_long_line();
   if (input.size() >= limits.max_header_bytes) return reject(431, errors::RequestHeaderTooLarge{.limit = limits.max_header_bytes});
   return 0;
 }
 
-RequestParser::RequestParser(Request& request, const Limits& limits) : request_(request), limits_(limits) {
+RequestParser::RequestParser(Request& request, const ServerLimits& limits) : request_(request), limits_(limits) {
   header_limit(
       static_cast<std::uint32_t>(std::min<std::size_t>(limits.max_header_bytes, std::numeric_limits<std::uint32_t>::max() / 2)));
   body_limit(limits.max_body_bytes);
@@ -126,7 +126,7 @@ void RequestParser::reject(const error_code& error) {
 
 void RequestParser::on_request_impl(beast_http::verb verb, string_view method, string_view target, int version,
                                     error_code& error) {
-  http11_ = version >= 11;
+  is_http11_ = version >= 11;
   request_.method = to_method(verb);
   if (verb == beast_http::verb::unknown)
     return reject(501, errors::HttpMethodUnknown{.method = std::string_view(method.data(), method.size())}, error);
@@ -158,18 +158,18 @@ void RequestParser::on_field_impl(beast_http::field field, string_view name_, st
       if (++host_header_count_ > 1 || !is_host(value)) return reject(400, errors::HostHeaderInvalid{}, error);
       break;
     case beast_http::field::content_length:
-      if (has_length_ || has_coding_ || value.contains(',')) return reject(400, errors::BodyLengthGivenTwice{}, error);
-      has_length_ = true;
+      if (has_content_length_ || has_transfer_encoding_ || value.contains(',')) return reject(400, errors::BodyLengthGivenTwice{}, error);
+      has_content_length_ = true;
       break;
     case beast_http::field::transfer_encoding:
-      if (has_length_ || has_coding_) return reject(400, errors::BodyLengthGivenTwice{}, error);
-      if (!http11_) return reject(400, errors::TransferEncodingInHttp10{}, error);
+      if (has_content_length_ || has_transfer_encoding_) return reject(400, errors::BodyLengthGivenTwice{}, error);
+      if (!is_http11_) return reject(400, errors::TransferEncodingInHttp10{}, error);
       if (!equals_ignore_case(value, "chunked")) return reject(501, errors::TransferEncodingNotSupported{}, error);
-      has_coding_ = true;
+      has_transfer_encoding_ = true;
       break;
     case beast_http::field::expect:
       if (!equals_ignore_case(value, "100-continue")) return reject(417, errors::ExpectationNotSupported{}, error);
-      expects_continue_ = http11_;
+      expects_continue_ = is_http11_;
       break;
     case beast_http::field::accept_encoding:
       accepted_encodings_.add(value);
@@ -182,7 +182,7 @@ void RequestParser::on_field_impl(beast_http::field field, string_view name_, st
 }
 
 void RequestParser::on_header_impl(error_code& error) {
-  if (http11_ && host_header_count_ == 0) return reject(400, errors::HostHeaderMissing{}, error);
+  if (is_http11_ && host_header_count_ == 0) return reject(400, errors::HostHeaderMissing{}, error);
   request_.keep_alive = keep_alive();
 }
 

@@ -26,29 +26,29 @@ class HeaderScanner {
  public:
   // `input`: all bytes of this request so far. Returns the size of the header including the empty line, 0 when more
   // bytes are needed, or an error.
-  std::expected<std::size_t, RequestError> find_end(std::string_view input, const Limits& limits);
+  std::expected<std::size_t, RequestError> find_header_end(std::string_view input, const ServerLimits& limits);
 
  private:
   std::uint32_t line_start_ = 0;     // start of the current line
-  std::uint32_t scanned_ = 0;  // no line feed before this offset
+  std::uint32_t scanned_bytes_ = 0;  // no line feed before this offset
   std::uint32_t line_count_ = 0;
 };
 
 // Parses one request. The header must be complete; the body may arrive in pieces.
 class RequestParser : public boost::beast::http::basic_parser<true> {
  public:
-  RequestParser(Request& request, const Limits& limits);
+  RequestParser(Request& request, const ServerLimits& limits);
 
   // `header` is the range that HeaderScanner found. False: see rejection().
   bool parse_header(std::string_view header);
   // Consumes bytes of `input` and returns their number. Pass the rest again with the next bytes.
   std::size_t parse_body(std::string_view input);
 
-  bool done() const { return is_done(); }
+  bool is_complete() const { return is_done(); }
   const std::optional<RequestError>& rejection() const { return rejection_; }
   bool expects_continue() const { return expects_continue_; }
   std::uint64_t declared_body_size() const { return content_length().value_or(0); }  // size of the body; 0: not known
-  bool is_http11() const { return http11_; }
+  bool is_http11() const { return is_http11_; }
   AcceptedEncodings accepted_encodings() const { return accepted_encodings_; }
 
  private:
@@ -63,7 +63,7 @@ class RequestParser : public boost::beast::http::basic_parser<true> {
   void on_body_init_impl(const boost::optional<std::uint64_t>& length, error_code& error) override;
   std::size_t on_body_impl(string_view body, error_code& error) override;
   void on_chunk_header_impl(std::uint64_t, string_view, error_code&) override {}
-  std::size_t on_chunk_body_impl(std::uint64_t remain, string_view body, error_code& error) override;
+  std::size_t on_chunk_body_impl(std::uint64_t remaining_bytes, string_view body, error_code& error) override;
   void on_finish_impl(error_code&) override {}
 
   void reject(unsigned status, Error cause, error_code& error);
@@ -71,14 +71,14 @@ class RequestParser : public boost::beast::http::basic_parser<true> {
   void set_target(std::string_view target, error_code& error);
 
   Request& request_;
-  const Limits& limits_;
+  const ServerLimits& limits_;
   std::optional<RequestError> rejection_;
   AcceptedEncodings accepted_encodings_;
   unsigned host_header_count_ = 0;
-  bool http11_ = false;
+  bool is_http11_ = false;
   bool in_body_ = false;
-  bool has_length_ = false;
-  bool has_coding_ = false;
+  bool has_content_length_ = false;
+  bool has_transfer_encoding_ = false;
   bool expects_continue_ = false;
 };
 

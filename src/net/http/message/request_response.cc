@@ -24,7 +24,7 @@ constexpr std::size_t kTypicalHeadBytes = 288;  // bytes; typical for a config
 void append_json_string(std::string& out, std::string_view text) {
   out += '"';
   while (!text.empty()) {
-    const Utf8Char first = decode_first_char(text);
+    const Utf8Char first = decode_first_utf8_char(text);
     if (first.byte_length == 0) {
       out += '?';
     } else if (first.code_point < 0x20) {
@@ -65,7 +65,7 @@ std::string decode_parameter(std::string_view text) {
 
 // Reads the value from the error's details, if they contain it.
 std::optional<unsigned> retry_after_seconds(const Error& error) {
-  const boost::json::value seconds = error_details(error)["retry_after_seconds"];
+  const boost::json::value seconds = parse_error_details(error)["retry_after_seconds"];
   if (!seconds.is_number()) return std::nullopt;
   const auto number = boost::json::try_value_to<unsigned>(seconds);
   return number ? *number : 1;
@@ -151,7 +151,7 @@ std::string_view Request::header(std::string_view name) const {
   return {};
 }
 
-std::vector<std::string_view> Request::headers(std::string_view name) const {
+std::vector<std::string_view> Request::header_values(std::string_view name) const {
   std::vector<std::string_view> values;
   for (std::string_view rest = headers_; !rest.empty();) {
     const auto name_end = rest.find('\0');
@@ -174,7 +174,7 @@ std::vector<std::pair<std::string_view, std::string_view>> Request::all_headers(
   return fields;
 }
 
-std::optional<std::string> Request::query(std::string_view name) const {
+std::optional<std::string> Request::query_param(std::string_view name) const {
   std::optional<std::string> found;
   for_each_query_param(target, [&](std::string_view key, std::string_view value) {
     const auto is_escape = [](char c) { return c == '%' || c == '+'; };
@@ -185,11 +185,11 @@ std::optional<std::string> Request::query(std::string_view name) const {
   return found;
 }
 
-std::optional<std::string> Request::find_unknown_query_param(std::span<const std::string_view> known) const {
+std::optional<std::string> Request::find_unknown_query_param(std::span<const std::string_view> known_names) const {
   std::optional<std::string> unknown;
   for_each_query_param(target, [&](std::string_view key, std::string_view) {
     std::string decoded = decode_parameter(key);
-    if (std::ranges::find(known, std::string_view(decoded)) != known.end()) return false;
+    if (std::ranges::find(known_names, std::string_view(decoded)) != known_names.end()) return false;
     unknown = std::move(decoded);
     return true;
   });
@@ -212,7 +212,7 @@ std::optional<std::string> Request::find_duplicate_query_param() const {
 }
 
 Result<> Request::reserve_response_memory(std::uint64_t bytes) {
-  if (usage == nullptr || response_reservation.try_grow_to(usage->response_memory, bytes, usage->response_memory.large_transfer_limit())) return {};
+  if (resource_usage == nullptr || response_reservation.try_grow_to(resource_usage->response_memory, bytes, resource_usage->response_memory.large_transfer_limit_bytes())) return {};
   return fail(errors::NoMemoryForResponses{});
 }
 
@@ -257,15 +257,15 @@ SteadyTime Request::start_long_poll(SteadyTime deadline, std::initializer_list<s
     if (const std::string_view value = header(name); !value.empty()) rest.add_header(name, value);
   }
   long_polling_ = true;
-  if (wait_observer_ != nullptr) deadline = std::min(deadline, wait_observer_->on_wait_started());
+  if (long_poll_observer_ != nullptr) deadline = std::min(deadline, long_poll_observer_->on_long_poll_started());
   free_buffers();
   headers_.swap(rest.headers_);
   return deadline;
 }
 
-bool Request::try_defer() {
-  if (deferral_ != Deferral::possible) return false;
-  deferral_ = Deferral::deferred;
+bool Request::try_defer_to_background() {
+  if (deferral_ != DeferralState::allowed) return false;
+  deferral_ = DeferralState::deferred;
   return true;
 }
 
@@ -307,16 +307,16 @@ const Response::Payload& Response::payload() const {
 }
 
 Response Response::json(unsigned status, std::string body) {
-  return Response(status).header("Content-Type", "application/json").body(std::move(body));
+  return Response(status).add_header("Content-Type", "application/json").set_body(std::move(body));
 }
 
 Response Response::text(unsigned status, std::string body) {
-  return Response(status).header("Content-Type", "text/plain; charset=utf-8").body(std::move(body));
+  return Response(status).add_header("Content-Type", "text/plain; charset=utf-8").set_body(std::move(body));
 }
 
 Response Response::error(const Error& error, std::string_view request_id) {
-  const bool too_large = error.code == Code::exhausted && error_details(error).contains("limit_bytes");
-  const bool key_used = error.code == Code::invalid_argument && error_details(error).contains("idempotency_key");
+  const bool too_large = error.code == Code::exhausted && parse_error_details(error).contains("limit_bytes");
+  const bool key_used = error.code == Code::invalid_argument && parse_error_details(error).contains("idempotency_key");
   return Response::error(too_large ? 413 : key_used ? 422 : to_http_status(error.code), error, request_id);
 }
 
@@ -331,9 +331,9 @@ Response Response::error(unsigned status, const Error& error, std::string_view r
     body += R"(,"values":)";
     body += boost::json::serialize(error.values);
   }
-  if (!error.details.empty()) {
+  if (!error.details_json.empty()) {
     body += R"(,"details":)";
-    body += error.details;
+    body += error.details_json;
   }
   body += R"(},"request_id":)";
   append_json_string(body, request_id);
@@ -341,14 +341,14 @@ Response Response::error(unsigned status, const Error& error, std::string_view r
 
   Response response = json(status, std::move(body));
   if (status == 401) {
-    response.header("WWW-Authenticate", "Bearer realm=\"config-center\"");
+    response.add_header("WWW-Authenticate", "Bearer realm=\"config-center\"");
   } else if (const auto seconds = retry_after_seconds(error); seconds || status == 429 || status == 503) {
-    response.header("Retry-After", std::to_string(seconds.value_or(1)));
+    response.add_header("Retry-After", std::to_string(seconds.value_or(1)));
   }
   return response;
 }
 
-Response& Response::header(std::string_view name, std::string_view value) & {
+Response& Response::add_header(std::string_view name, std::string_view value) & {
   std::string& head = payload().head;
   if (head.empty()) head.reserve(kTypicalHeadBytes);
   head.append(name);
@@ -360,14 +360,14 @@ Response& Response::header(std::string_view name, std::string_view value) & {
   return *this;
 }
 
-Response& Response::header_lines(std::string_view lines) & {
+Response& Response::add_header_lines(std::string_view lines) & {
   std::string& head = payload().head;
   if (head.empty()) head.reserve(kTypicalHeadBytes);
   head += lines;
   return *this;
 }
 
-Response& Response::shared_body(std::shared_ptr<const void> owner, std::string_view bytes) & {
+Response& Response::set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) & {
   Payload& data = payload();
   data.owner = std::move(owner);
   data.view = bytes;
@@ -376,18 +376,18 @@ Response& Response::shared_body(std::shared_ptr<const void> owner, std::string_v
   return *this;
 }
 
-Response& Response::content(std::shared_ptr<const Release> release) & {
+Response& Response::set_release_body(std::shared_ptr<const Release> release) & {
   const Release& source = *release;
-  shared_body(std::move(release), source.content.unchecked_bytes());
+  set_shared_body(std::move(release), source.content.unchecked_bytes());
   payload().release = &source;
   return *this;
 }
 
 bool needs_secret_guard(const Request& request, const Response& response) {
-  return request.secret_access_log.has_value() || (response.release() != nullptr && response.release()->requires_reveal());
+  return request.secret_access_log.has_value() || (response.config_release() != nullptr && response.config_release()->requires_reveal());
 }
 
-Response& Response::body(std::string bytes) & {
+Response& Response::set_body(std::string bytes) & {
   Payload& data = payload();
   data.owned = std::move(bytes);
   data.owner.reset();
@@ -396,50 +396,50 @@ Response& Response::body(std::string bytes) & {
   return *this;
 }
 
-Response& Response::stream(std::function<Task<>(StreamWriter&)> write) & {
-  payload().stream = std::move(write);
-  header("X-Accel-Buffering", "no");
+Response& Response::set_body_producer(std::function<Task<>(StreamWriter&)> producer) & {
+  payload().stream = std::move(producer);
+  add_header("X-Accel-Buffering", "no");
   return *this;
 }
 
-Response&& Response::header(std::string_view name, std::string_view value) && {
-  return std::move(header(name, value));
+Response&& Response::add_header(std::string_view name, std::string_view value) && {
+  return std::move(add_header(name, value));
 }
-Response&& Response::shared_body(std::shared_ptr<const void> owner, std::string_view bytes) && {
-  return std::move(shared_body(std::move(owner), bytes));
+Response&& Response::set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) && {
+  return std::move(set_shared_body(std::move(owner), bytes));
 }
-Response&& Response::body(std::string bytes) && {
-  return std::move(body(std::move(bytes)));
+Response&& Response::set_body(std::string bytes) && {
+  return std::move(set_body(std::move(bytes)));
 }
-Response&& Response::stream(std::function<Task<>(StreamWriter&)> write) && {
-  return std::move(stream(std::move(write)));
+Response&& Response::set_body_producer(std::function<Task<>(StreamWriter&)> producer) && {
+  return std::move(set_body_producer(std::move(producer)));
 }
 
-std::string_view Response::bytes() const {
+std::string_view Response::body() const {
   const Payload& data = payload();
   return data.owner ? data.view : std::string_view(data.owned);
 }
 
-const Release* Response::release() const {
+const Release* Response::config_release() const {
   return payload().release;
 }
 
-std::uint64_t Response::owned_bytes() const {
+std::uint64_t Response::owned_body_size() const {
   const Payload& data = payload();
   if (data.owner) return data.owner.use_count() == 1 ? data.view.size() : 0;
   return data.owned.capacity();
 }
 
-const std::string& Response::head() const {
+const std::string& Response::header_lines() const {
   return payload().head;
 }
 
-const std::function<Task<>(StreamWriter&)>& Response::stream() const {
+const std::function<Task<>(StreamWriter&)>& Response::body_producer() const {
   return payload().stream;
 }
 
 std::string_view Response::header(std::string_view name) const {
-  std::string_view rest = head();
+  std::string_view rest = header_lines();
   while (!rest.empty()) {
     const auto end = rest.find("\r\n");
     const auto colon = rest.find(": ");

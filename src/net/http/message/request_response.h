@@ -31,22 +31,22 @@ struct ExternalUrl;
 enum class ContentEncoding : unsigned char { identity, gzip, zstd };
 
 // Is told when a request begins to wait.
-class WaitObserver {
+class LongPollObserver {
  public:
-  virtual SteadyTime on_wait_started() = 0;  // returns when the wait must end
+  virtual SteadyTime on_long_poll_started() = 0;  // returns when the wait must end
 
  protected:
-  ~WaitObserver() = default;
+  ~LongPollObserver() = default;
 };
 
 bool is_valid_request_id(std::string_view text);  // see Request::request_id
 
 // Of a request that another server has received, and has passed to this one. That server claims all but its name.
 struct ForwardingInfo {
-  std::string server;
+  std::string server_name;
   bool is_tls = false;  // Request::is_tls() there
   std::string channel_binding;     // Request::channel_binding() there
-  std::string url;         // outer_url() there; "": by the header Host
+  std::string external_url;         // outer_url() there; "": by the header Host
 };
 
 // Exists until its response has been sent, also while a handler waits.
@@ -57,7 +57,7 @@ class Request {
   std::string body;    // decoded from chunks; at most Limits::body
   MemoryReservation body_reservation;
   MemoryReservation response_reservation;  // memory for the response, until it is sent
-  ResourceUsage* usage = nullptr;  // budgets for both; null: not counted
+  ResourceUsage* resource_usage = nullptr;  // budgets for both; null: not counted
   std::string remote_address;      // "10.0.0.7", without port
   std::string request_id;          // the client's X-Request-Id if it has 1…64 of [A-Za-z0-9._-], otherwise a new ID
   bool keep_alive = true;
@@ -65,25 +65,25 @@ class Request {
   bool has_proxy_header = false;             // its connection began with the PROXY protocol
   ContentEncoding preferred_encoding = ContentEncoding::identity;          // the best one that the client accepts for the response
   Transport* transport = nullptr;            // the connection of the request
-  const ForwardingInfo* forwarded = nullptr;  // in place of `transport`
-  const ExternalUrl* configured_url = nullptr;  // Server::Options::url, for outer_url(); null if it is not set
+  const ForwardingInfo* forwarding_info = nullptr;  // in place of `transport`
+  const ExternalUrl* configured_external_url = nullptr;  // Server::Options::external_url, for outer_url(); null if it is not set
 
   // What the handler leaves for Server::Options::guard_secrets; empty if the response depends on no secret.
   mutable std::any secret_access_log;
 
   // Set by the router: the values of {…} in the route, percent-decoded, in order.
   std::vector<std::string> path_params;
-  std::string_view route;  // the pattern that matched: "/v1/configs/{env}/{app}/{cluster}/{name...}"
+  std::string_view route_pattern;  // the pattern that matched: "/v1/configs/{env}/{app}/{cluster}/{name...}"
 
   std::string_view path() const;                         // without the query, still encoded
   std::string_view header(std::string_view name) const;  // case-insensitive; "" when absent; the first when repeated
-  std::vector<std::string_view> headers(std::string_view name) const;  // all headers with that name, in order
+  std::vector<std::string_view> header_values(std::string_view name) const;  // all headers with that name, in order
   std::vector<std::pair<std::string_view, std::string_view>> all_headers() const;  // names and values, in order
-  std::optional<std::string> query(std::string_view name) const;  // percent-decoded; the first if repeated
-  // The first query parameter that is not in `known`, to report typing errors.
-  std::optional<std::string> find_unknown_query_param(std::span<const std::string_view> known) const;
-  std::optional<std::string> find_unknown_query_param(std::initializer_list<std::string_view> known) const {
-    return find_unknown_query_param(std::span(known.begin(), known.size()));
+  std::optional<std::string> query_param(std::string_view name) const;  // percent-decoded; the first if repeated
+  // The first query parameter that is not in `known_names`, to report typing errors.
+  std::optional<std::string> find_unknown_query_param(std::span<const std::string_view> known_names) const;
+  std::optional<std::string> find_unknown_query_param(std::initializer_list<std::string_view> known_names) const {
+    return find_unknown_query_param(std::span(known_names.begin(), known_names.size()));
   }
   std::string channel_binding() const;  // see net/http/transport/channel_binding.h; "" without a connection
   std::string peer_endpoint() const;     // the other end of the connection, "10.0.0.5:51234"; "" without one
@@ -98,8 +98,8 @@ class Request {
 
   // For a handler that finds that this request needs much time. If it returns true, the handler must return at once,
   // without any effect: its response is discarded, and the request is handled again on a background thread (server.h).
-  bool try_defer();
-  bool is_deferred() const { return deferral_ == Deferral::deferred; }  // true also during the second handling
+  bool try_defer_to_background();
+  bool is_deferred() const { return deferral_ == DeferralState::deferred; }  // true also during the second handling
 
   // Headers are stored in one string, so that a waiting request needs little memory.
   void add_header(std::string_view name, std::string_view value);
@@ -115,12 +115,12 @@ class Request {
 
  private:
   friend class Connection;  // NOLINT(cppcoreguidelines-virtual-class-destructor): its definition is final
-  enum class Deferral : unsigned char { impossible, possible, deferred };
+  enum class DeferralState : unsigned char { not_allowed, allowed, deferred };
 
   std::string headers_;  // name '\0' value '\0' ...
-  WaitObserver* wait_observer_ = nullptr;
+  LongPollObserver* long_poll_observer_ = nullptr;
   bool long_polling_ = false;
-  Deferral deferral_ = Deferral::impossible;
+  DeferralState deferral_ = DeferralState::not_allowed;
 };
 
 class Response;
@@ -158,27 +158,27 @@ class Response {
   static Response error(unsigned status, const Error& error, std::string_view request_id);
 
   // CR and LF in the value are replaced by blanks.
-  Response& header(std::string_view name, std::string_view value) &;
-  Response&& header(std::string_view name, std::string_view value) &&;
+  Response& add_header(std::string_view name, std::string_view value) &;
+  Response&& add_header(std::string_view name, std::string_view value) &&;
   // Adds complete lines, each with CR LF. Faster than single headers; not checked.
-  Response& header_lines(std::string_view lines) &;
+  Response& add_header_lines(std::string_view lines) &;
   // A body without a copy: `bytes` must be valid as long as `owner` exists.
-  Response& shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &;
-  Response&& shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &&;
+  Response& set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &;
+  Response&& set_shared_body(std::shared_ptr<const void> owner, std::string_view bytes) &&;
   // The content of a release as a shared body: see Server::Options::compress_content.
-  Response& content(std::shared_ptr<const Release> release) &;
-  Response& body(std::string bytes) &;
-  Response&& body(std::string bytes) &&;
-  // `write` produces the body after the header (chunked). Not for HEAD. Tells nginx to pass on each piece at once.
-  Response& stream(std::function<Task<>(StreamWriter&)> write) &;
-  Response&& stream(std::function<Task<>(StreamWriter&)> write) &&;
+  Response& set_release_body(std::shared_ptr<const Release> release) &;
+  Response& set_body(std::string bytes) &;
+  Response&& set_body(std::string bytes) &&;
+  // `producer` produces the body after the header (chunked). Not for HEAD. Tells nginx to pass on each piece at once.
+  Response& set_body_producer(std::function<Task<>(StreamWriter&)> producer) &;
+  Response&& set_body_producer(std::function<Task<>(StreamWriter&)> producer) &&;
 
-  std::string_view bytes() const;
-  std::uint64_t owned_bytes() const;  // size of the body; 0 when it is shared
-  const Release* release() const;   // of content(); null otherwise
-  const std::string& head() const;  // "Name: value\r\n"…
+  std::string_view body() const;
+  std::uint64_t owned_body_size() const;  // size of the body; 0 when it is shared
+  const Release* config_release() const;   // of set_release_body(); null otherwise
+  const std::string& header_lines() const;  // "Name: value\r\n"…
   std::string_view header(std::string_view name) const;
-  const std::function<Task<>(StreamWriter&)>& stream() const;
+  const std::function<Task<>(StreamWriter&)>& body_producer() const;
 
  private:
   struct Payload;
@@ -188,7 +188,7 @@ class Response {
   std::unique_ptr<Payload> payload_;  // null: no header, no body
 };
 
-// Whether the request has a note, or the body is the content() of a secret.
+// Whether the request has a note, or the body is the set_release_body() of a secret.
 bool needs_secret_guard(const Request& request, const Response& response);
 
 unsigned to_http_status(Code code) noexcept;  // 400 404 409 412(conflict) 401 403 503 504 429(exhausted) 500

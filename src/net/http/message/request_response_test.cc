@@ -30,20 +30,20 @@ TEST(Request, KeepsOnlyWhatAWaitNeeds) {
   EXPECT_EQ(request.body, "");
   EXPECT_EQ(request.header("A"), "");
   EXPECT_EQ(request.header("C"), "d");
-  EXPECT_EQ(request.query("b"), "c");
+  EXPECT_EQ(request.query_param("b"), "c");
 }
 
 TEST(Request, DecodesQueryParameters) {
   Request request;
   request.target = "/path?after=3&comment=a%20b+c&comment=second&flag&empty=&%6Eame=x&&broken=%zz";
   EXPECT_EQ(request.path(), "/path");
-  EXPECT_EQ(request.query("after"), "3");
-  EXPECT_EQ(request.query("comment"), "a b c");
-  EXPECT_EQ(request.query("flag"), "");
-  EXPECT_EQ(request.query("empty"), "");
-  EXPECT_EQ(request.query("name"), "x");
-  EXPECT_EQ(request.query("broken"), "%zz");
-  EXPECT_EQ(request.query("absent"), std::nullopt);
+  EXPECT_EQ(request.query_param("after"), "3");
+  EXPECT_EQ(request.query_param("comment"), "a b c");
+  EXPECT_EQ(request.query_param("flag"), "");
+  EXPECT_EQ(request.query_param("empty"), "");
+  EXPECT_EQ(request.query_param("name"), "x");
+  EXPECT_EQ(request.query_param("broken"), "%zz");
+  EXPECT_EQ(request.query_param("absent"), std::nullopt);
 }
 
 TEST(Request, NamesUnknownQueryParameters) {
@@ -65,18 +65,18 @@ TEST(Request, NamesRepeatedQueryParameters) {
 
 TEST(Response, OwnsContentThatIsNotShared) {
   Response response;
-  EXPECT_GE(response.body(std::string(1000, 'x')).owned_bytes(), 1000U);
+  EXPECT_GE(response.set_body(std::string(1000, 'x')).owned_body_size(), 1000U);
   auto content = std::make_shared<const std::string>(1000, 'x');
-  response.shared_body(content, *content);
-  EXPECT_EQ(response.owned_bytes(), 0U);
+  response.set_shared_body(content, *content);
+  EXPECT_EQ(response.owned_body_size(), 0U);
   content.reset();
-  EXPECT_EQ(response.owned_bytes(), 1000U);
+  EXPECT_EQ(response.owned_body_size(), 1000U);
 }
 
 TEST(Response, PreventsHeaderInjection) {
   Response response;
-  response.header("X-Comment", "a\r\nSet-Cookie: b");
-  EXPECT_EQ(response.head(), "X-Comment: a  Set-Cookie: b\r\n");
+  response.add_header("X-Comment", "a\r\nSet-Cookie: b");
+  EXPECT_EQ(response.header_lines(), "X-Comment: a  Set-Cookie: b\r\n");
   EXPECT_EQ(response.header("x-comment"), "a  Set-Cookie: b");
   EXPECT_EQ(response.header("set-cookie"), "");
 }
@@ -84,10 +84,10 @@ TEST(Response, PreventsHeaderInjection) {
 TEST(Response, SharesABodyWithoutCopying) {
   const auto content = std::make_shared<std::string>("content");
   Response response;
-  response.shared_body(content, *content);
-  EXPECT_EQ(response.bytes().data(), content->data());
-  response.body("own");
-  EXPECT_EQ(response.bytes(), "own");
+  response.set_shared_body(content, *content);
+  EXPECT_EQ(response.body().data(), content->data());
+  response.set_body("own");
+  EXPECT_EQ(response.body(), "own");
   EXPECT_EQ(content.use_count(), 1);
 }
 
@@ -95,7 +95,7 @@ TEST(Response, ConvertsAnErrorToStatusAndJson) {
   const auto response = Response::error({Code::conflict, "say \"please\"\n\xff", R"({"revision":7})"}, "request-1");
   EXPECT_EQ(response.status, 412U);
   EXPECT_EQ(response.header("Content-Type"), "application/json");
-  const auto json = boost::json::parse(response.bytes()).as_object();
+  const auto json = boost::json::parse(response.body()).as_object();
   const auto& error = json.at("error").as_object();
   EXPECT_EQ(error.at("code").as_string(), "conflict");
   EXPECT_EQ(error.at("message").as_string(), "say \"please\"\n?");
@@ -105,14 +105,14 @@ TEST(Response, ConvertsAnErrorToStatusAndJson) {
 
 TEST(Response, WritesValidJsonForAnyMessage) {
   const std::string quoted = "C:\\pool \x01\x7F\t\u0080 配置";
-  const auto json = boost::json::parse(Response::error({Code::internal, quoted}, "").bytes());
+  const auto json = boost::json::parse(Response::error({Code::internal, quoted}, "").body());
   EXPECT_EQ(json.at("error").at("message").as_string(), quoted);
 }
 
 TEST(Response, RepairsALongMessageInLinearTime) {
   // Restarting at each repaired byte would take minutes.
   const auto response = Response::error({Code::internal, std::string(1u << 20, '\xff')}, "");
-  const auto json = boost::json::parse(response.bytes());
+  const auto json = boost::json::parse(response.body());
   EXPECT_EQ(json.at("error").at("message").as_string(), std::string(1u << 20, '?'));
 }
 
@@ -151,17 +151,17 @@ TEST(Etag, ParsesLists) {
 
 TEST(Etag, IgnoresTheEncodingAppendedByAProxy) {
   for (const char* compressed : {"\"17-zstd\"", "\"17-gzip\"", "\"17-br\"", "W/\"17-gzip\""})
-    EXPECT_EQ(parse_etags(compressed)->tags.front().opaque, "17") << compressed;
-  EXPECT_EQ(parse_etags("\"17-masked-br\"")->tags.front().opaque, "17-masked");
-  EXPECT_TRUE(if_none_match_matches("\"17-gzip\"", "17"));
+    EXPECT_EQ(parse_etags(compressed)->tags.front().opaque_tag, "17") << compressed;
+  EXPECT_EQ(parse_etags("\"17-masked-br\"")->tags.front().opaque_tag, "17-masked");
+  EXPECT_TRUE(matches_if_none_match("\"17-gzip\"", "17"));
 }
 
 TEST(Etag, ComparesIfNoneMatchWeakly) {
-  EXPECT_TRUE(if_none_match_matches("W/\"5\", \"6\"", "5"));
-  EXPECT_TRUE(if_none_match_matches("*", "5"));
-  EXPECT_FALSE(if_none_match_matches("\"6\"", "5"));
-  EXPECT_FALSE(if_none_match_matches("", "5"));
-  EXPECT_FALSE(if_none_match_matches("5", "5"));
+  EXPECT_TRUE(matches_if_none_match("W/\"5\", \"6\"", "5"));
+  EXPECT_TRUE(matches_if_none_match("*", "5"));
+  EXPECT_FALSE(matches_if_none_match("\"6\"", "5"));
+  EXPECT_FALSE(matches_if_none_match("", "5"));
+  EXPECT_FALSE(matches_if_none_match("5", "5"));
 }
 
 }  // namespace

@@ -110,26 +110,26 @@ std::string format_http_date(std::chrono::sys_seconds time) {
                      clock.seconds().count());
 }
 
-bool has_no_body(unsigned status) noexcept {
+bool is_bodyless_status(unsigned status) noexcept {
   return status < 200 || status == 204 || status == 304;
 }
 
-void append_head(std::string& out, const Response& response, const HeadOptions& options) {
+void append_response_head(std::string& out, const Response& response, const ResponseHeadOptions& options) {
   out += "HTTP/1.1 ";
   append_number(out, response.status);
   out += ' ';
   out += reason_phrase(response.status);
   out += "\r\n";
-  out += response.head();
+  out += response.header_lines();
   if (options.chunked) {
     out += "Transfer-Encoding: chunked\r\n";
-  } else if (!options.close_delimited && !has_no_body(response.status)) {
+  } else if (!options.close_delimited && !is_bodyless_status(response.status)) {
     out += "Content-Length: ";
-    append_number(out, response.bytes().size());
+    append_number(out, response.body().size());
     out += "\r\n";
   }
   // A proxy with a cache would otherwise give a config to callers who may not read it, and after its next change.
-  if (!response.head().contains("Cache-Control: ")) out += "Cache-Control: private, no-cache\r\n";
+  if (!response.header_lines().contains("Cache-Control: ")) out += "Cache-Control: private, no-cache\r\n";
   // Prevents browsers from guessing another content type.
   out += "X-Content-Type-Options: nosniff\r\nDate: ";
   out += options.date;

@@ -14,12 +14,12 @@ std::string_view reason_phrase(unsigned status) noexcept;  // "Not Found"; "" fo
 // "Sun, 06 Nov 1994 08:49:37 GMT"
 std::string format_http_date(std::chrono::sys_seconds time);
 
-bool has_no_body(unsigned status) noexcept;  // 1xx, 204, 304
+bool is_bodyless_status(unsigned status) noexcept;  // 1xx, 204, 304
 
 // How the Connection header announces whether the connection stays open.
 enum class ConnectionHeader { omitted, keep_alive, close };
 
-struct HeadOptions {
+struct ResponseHeadOptions {
   std::string_view request_id;
   std::string_view date;
   ConnectionHeader connection = ConnectionHeader::omitted;
@@ -28,6 +28,6 @@ struct HeadOptions {
 };
 
 // Appends the status line, the headers of the response, and those for `options`.
-void append_head(std::string& out, const Response& response, const HeadOptions& options);
+void append_response_head(std::string& out, const Response& response, const ResponseHeadOptions& options);
 
 }  // namespace cc::http

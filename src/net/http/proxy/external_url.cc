@@ -25,9 +25,9 @@ std::string_view requested_host(const Request& request) {
 
 // From the settings, or from the server that forwarded the request.
 std::optional<ExternalUrl> configured_external_url(const Request& request) {
-  if (request.configured_url != nullptr) return *request.configured_url;
-  if (request.forwarded != nullptr && !request.forwarded->url.empty()) {
-    if (auto forwarded_url = parse_external_url(request.forwarded->url)) return *std::move(forwarded_url);
+  if (request.configured_external_url != nullptr) return *request.configured_external_url;
+  if (request.forwarding_info != nullptr && !request.forwarding_info->external_url.empty()) {
+    if (auto forwarded_url = parse_external_url(request.forwarding_info->external_url)) return *std::move(forwarded_url);
   }
   return std::nullopt;
 }
@@ -37,7 +37,7 @@ std::optional<ExternalUrl> configured_external_url(const Request& request) {
 Result<ExternalUrl> parse_external_url(std::string_view text) {
   if (text.empty()) return ExternalUrl{};
   TRY(ServerUrl url, parse_server_url(text));
-  return ExternalUrl{.origin = url.origin(), .path = std::move(url.path)};
+  return ExternalUrl{.origin = url.origin(), .path = std::move(url.base_path)};
 }
 
 ExternalUrl resolve_external_url(const Request& request) {

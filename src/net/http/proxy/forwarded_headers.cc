@@ -86,11 +86,11 @@ std::string format_ip(const asio::ip::address& address) {
 std::expected<std::string, RequestError> resolve_client_ip(const std::string& proxy_ip, const Request& request,
                                                        const TrustedProxyPredicate& is_trusted) {
   std::vector<std::string_view> list, elements;
-  for (const std::string_view field : request.headers("X-Forwarded-For")) {
+  for (const std::string_view field : request.header_values("X-Forwarded-For")) {
     for (const std::string_view node : split(field, ','))
       list.push_back(trim(node));
   }
-  for (const std::string_view field : request.headers("Forwarded")) {
+  for (const std::string_view field : request.header_values("Forwarded")) {
     const auto parts = split_unquoted(field, ',');
     if (!parts) return std::unexpected(RequestError{400, errors::ForwardedHeaderMalformed{}});
     for (const std::string_view element : *parts)

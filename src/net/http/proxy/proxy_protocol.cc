@@ -11,7 +11,7 @@
 namespace cc::http {
 namespace {
 
-using Kind = ProxyHeader::Kind;
+using ParseStatus = ProxyHeader::ParseStatus;
 
 constexpr std::string_view kV1Prefix = "PROXY ";  // version 1
 constexpr std::size_t kMaxV1HeaderBytes = 107;
@@ -26,15 +26,15 @@ bool is_partial_match(std::string_view input, std::string_view signature) {
 // "PROXY TCP4 192.0.2.7 10.0.0.1 51234 443\r\n", "PROXY UNKNOWN…\r\n"
 ProxyHeader parse_v1_header(std::string_view input) {
   const std::size_t end = input.substr(0, kMaxV1HeaderBytes).find("\r\n");
-  if (end == std::string_view::npos) return {.kind = input.size() < kMaxV1HeaderBytes ? Kind::partial : Kind::malformed};
+  if (end == std::string_view::npos) return {.status = input.size() < kMaxV1HeaderBytes ? ParseStatus::partial : ParseStatus::malformed};
   const std::vector<std::string_view> fields = split(input.substr(0, end), ' ');
-  if (fields[1] == "UNKNOWN") return {.kind = Kind::complete, .size = end + 2};
+  if (fields[1] == "UNKNOWN") return {.status = ParseStatus::complete, .size_bytes = end + 2};
   boost::system::error_code error;
   const auto client = fields.size() == 6 && (fields[1] == "TCP4" || fields[1] == "TCP6")
                           ? asio::ip::make_address(std::string(fields[2]), error)
                           : asio::ip::address();
-  if (error || client.is_unspecified()) return {.kind = Kind::malformed};
-  return {.kind = Kind::complete, .size = end + 2, .client_ip = format_ip(client)};
+  if (error || client.is_unspecified()) return {.status = ParseStatus::malformed};
+  return {.status = ParseStatus::complete, .size_bytes = end + 2, .client_ip = format_ip(client)};
 }
 
 template <class Address>
@@ -45,21 +45,21 @@ std::string decode_ip(std::string_view bytes) {
 }
 
 ProxyHeader parse_v2_header(std::string_view input) {
-  if (input.size() < kV2FixedBytes) return {.kind = Kind::partial};
+  if (input.size() < kV2FixedBytes) return {.status = ParseStatus::partial};
   const auto byte = [&](std::size_t offset) { return static_cast<unsigned char>(input[offset]); };
   const unsigned version = byte(12) >> 4u, command = byte(12) & 15u, family = byte(13) >> 4u;
   const std::size_t payload_size = byte(14) * 256u + byte(15);
-  if (version != 2 || command > 1 || payload_size > kMaxV2PayloadBytes) return {.kind = Kind::malformed};
-  if (input.size() < kV2FixedBytes + payload_size) return {.kind = Kind::partial};
-  ProxyHeader header{.kind = Kind::complete, .size = kV2FixedBytes + payload_size};
+  if (version != 2 || command > 1 || payload_size > kMaxV2PayloadBytes) return {.status = ParseStatus::malformed};
+  if (input.size() < kV2FixedBytes + payload_size) return {.status = ParseStatus::partial};
+  ProxyHeader header{.status = ParseStatus::complete, .size_bytes = kV2FixedBytes + payload_size};
   constexpr unsigned kLocal = 0, kIpv4 = 1, kIpv6 = 2;
   if (command == kLocal) return header;
   const std::string_view addresses = input.substr(kV2FixedBytes, payload_size);
   if (family == kIpv4) {
-    if (payload_size < 12) return {.kind = Kind::malformed};
+    if (payload_size < 12) return {.status = ParseStatus::malformed};
     header.client_ip = decode_ip<asio::ip::address_v4>(addresses);
   } else if (family == kIpv6) {
-    if (payload_size < 36) return {.kind = Kind::malformed};
+    if (payload_size < 36) return {.status = ParseStatus::malformed};
     header.client_ip = decode_ip<asio::ip::address_v6>(addresses);
   }
   return header;
@@ -70,7 +70,7 @@ ProxyHeader parse_v2_header(std::string_view input) {
 ProxyHeader parse_proxy_header(std::string_view input) {
   if (input.starts_with(kV1Prefix)) return parse_v1_header(input);
   if (input.starts_with(kV2Signature)) return parse_v2_header(input);
-  return {.kind = is_partial_match(input, kV1Prefix) || is_partial_match(input, kV2Signature) ? Kind::partial : Kind::none};
+  return {.status = is_partial_match(input, kV1Prefix) || is_partial_match(input, kV2Signature) ? ParseStatus::partial : ParseStatus::none};
 }
 
 bool is_proxy_header(std::string_view line) {

@@ -9,14 +9,14 @@
 namespace cc::http {
 
 struct ProxyHeader {
-  enum class Kind {
+  enum class ParseStatus {
     none,     // not a PROXY header
     partial,  // more bytes are needed
     complete,
     malformed
   };
-  Kind kind = Kind::none;
-  std::size_t size = 0;  // size of a complete header in bytes
+  ParseStatus status = ParseStatus::none;
+  std::size_t size_bytes = 0;  // size of a complete header in bytes
   std::string client_ip;    // address of the client; empty: a connection of the proxy itself, such as a health check
 };
 

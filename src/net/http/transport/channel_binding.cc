@@ -14,7 +14,7 @@
 
 namespace cc::http {
 
-std::string compute_channel_binding(const x509_st* server_certificate, const boost::asio::ip::tcp::endpoint& server) {
+std::string compute_channel_binding(const x509_st* server_certificate, const boost::asio::ip::tcp::endpoint& server_endpoint) {
   if (server_certificate != nullptr) {
     std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
     unsigned size = 0;
@@ -22,13 +22,13 @@ std::string compute_channel_binding(const x509_st* server_certificate, const boo
     return "certificate " + to_hex({reinterpret_cast<const char*>(digest.data()), size});
   }
   namespace ip = boost::asio::ip;
-  ip::address address = server.address();
+  ip::address address = server_endpoint.address();
   if (address.is_v6() && address.to_v6().is_v4_mapped()) address = ip::make_address_v4(ip::v4_mapped, address.to_v6());
-  return fmt::format("address {} {}", address.to_string(), server.port());
+  return fmt::format("address {} {}", address.to_string(), server_endpoint.port());
 }
 
 std::string Request::channel_binding() const {
-  if (forwarded != nullptr) return forwarded->channel_binding;
+  if (forwarding_info != nullptr) return forwarding_info->channel_binding;
   if (transport == nullptr) return "";
   boost::system::error_code error;
   const auto local = transport->socket().local_endpoint(error);
@@ -43,7 +43,7 @@ std::string Request::peer_endpoint() const {
 }
 
 bool Request::is_tls() const {
-  if (forwarded != nullptr) return forwarded->is_tls;
+  if (forwarding_info != nullptr) return forwarding_info->is_tls;
   return transport != nullptr && transport->is_tls();
 }
 

@@ -12,29 +12,29 @@ namespace {
 constexpr std::string_view kAllowAll = "all";
 
 Result<std::vector<asio::ip::address>> parse_ip_list(std::string_view text) {
-  std::vector<asio::ip::address> addresses;
+  std::vector<asio::ip::address> allowlist;
   for (const std::string_view item : split(text, ',')) {
     const std::string trimmed(trim(item));
     if (trimmed.empty()) continue;
     boost::system::error_code error;
-    addresses.push_back(asio::ip::make_address(trimmed, error));
+    allowlist.push_back(asio::ip::make_address(trimmed, error));
     if (error) return fail(errors::PlainHttpSourceInvalid{.text = trimmed});
   }
-  return addresses;
+  return allowlist;
 }
 
 }  // namespace
 
-Result<> validate_plain_http_allowlist(std::string_view addresses) {
-  if (trim(addresses) != kAllowAll) TRYV(parse_ip_list(addresses));
+Result<> validate_plain_http_allowlist(std::string_view allowlist) {
+  if (trim(allowlist) != kAllowAll) TRYV(parse_ip_list(allowlist));
   return {};
 }
 
-Result<> allow_plain_http(TlsContext& tls, std::string_view addresses) {
+Result<> allow_plain_http(TlsContext& tls, std::string_view allowlist) {
   TlsContext::Impl& impl = tls.impl();
-  impl.allow_all_plain_http = trim(addresses) == kAllowAll;
+  impl.allow_all_plain_http = trim(allowlist) == kAllowAll;
   if (!impl.allow_all_plain_http) {
-    TRY(impl.plain_http_allowlist, parse_ip_list(addresses));
+    TRY(impl.plain_http_allowlist, parse_ip_list(allowlist));
   }
   return {};
 }

@@ -9,11 +9,11 @@
 
 namespace cc::http {
 
-// `addresses`: comma-separated IP addresses that may use plain HTTP; "all": any; "": none. invalid_argument for an
+// `allowlist`: comma-separated IP addresses that may use plain HTTP; "all": any; "": none. invalid_argument for an
 // invalid address. Call it before the server listens.
-Result<> allow_plain_http(TlsContext& tls, std::string_view addresses);
+Result<> allow_plain_http(TlsContext& tls, std::string_view allowlist);
 
 // Only checks the addresses.
-Result<> validate_plain_http_allowlist(std::string_view addresses);
+Result<> validate_plain_http_allowlist(std::string_view allowlist);
 
 }  // namespace cc::http

@@ -18,7 +18,7 @@ void prepare_static_binary() {
   OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 }
 
-std::string find_system_ca_bundle(const std::string& fallback) {
+std::string find_system_ca_bundle(const std::string& fallback_path) {
   if (std::getenv(X509_get_default_cert_file_env()) != nullptr ||
       std::getenv(X509_get_default_cert_dir_env()) != nullptr)
     return "";
@@ -27,7 +27,7 @@ std::string find_system_ca_bundle(const std::string& fallback) {
                            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // RHEL, Fedora
                            "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"})
     if (::access(file, R_OK) == 0) return file;
-  return fallback;
+  return fallback_path;
 }
 
 }  // namespace cc::http

@@ -9,8 +9,8 @@ namespace cc::http {
 // system settings may require shared libraries, which do not fit the program.
 void prepare_static_binary();
 
-// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty. `fallback` is
+// The system's CA certificates, if OpenSSL does not find them by default; otherwise empty. `fallback_path` is
 // for a system without any.
-std::string find_system_ca_bundle(const std::string& fallback = "");
+std::string find_system_ca_bundle(const std::string& fallback_path = "");
 
 }  // namespace cc::http

@@ -19,16 +19,16 @@ namespace {
 // OpenSSL's own socket BIO writes with write(2), which raises SIGPIPE in programs that do not ignore it.
 int bio_write(BIO* bio, const char* bytes, int size) {
   BIO_clear_retry_flags(bio);
-  const auto socket = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
-  const ssize_t written = ::send(socket, bytes, static_cast<std::size_t>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
+  const auto socket_fd = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
+  const ssize_t written = ::send(socket_fd, bytes, static_cast<std::size_t>(size), MSG_DONTWAIT | MSG_NOSIGNAL);
   if (written < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_write(bio);
   return static_cast<int>(written);
 }
 
 int bio_read(BIO* bio, char* buffer, int size) {
   BIO_clear_retry_flags(bio);
-  const auto socket = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
-  const ssize_t bytes_read = ::recv(socket, buffer, static_cast<std::size_t>(size), MSG_DONTWAIT);
+  const auto socket_fd = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
+  const ssize_t bytes_read = ::recv(socket_fd, buffer, static_cast<std::size_t>(size), MSG_DONTWAIT);
   if (bytes_read < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_read(bio);
   return static_cast<int>(bytes_read);
 }
@@ -64,7 +64,7 @@ int select_alpn_protocol(SSL* session, const unsigned char** out, unsigned char*
 }
 
 std::vector<std::string> local_host_names() {
-  LocalAddresses addresses = local_addresses();
+  LocalAddresses addresses = list_local_addresses();
   std::vector<std::string> hosts{local_host_name(), "localhost"};
   hosts.insert(hosts.end(), addresses.loopback.begin(), addresses.loopback.end());
   hosts.insert(hosts.end(), addresses.non_loopback.begin(), addresses.non_loopback.end());
@@ -113,11 +113,11 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
 
 }  // namespace
 
-ssl_st* TlsContext::Impl::create_session(int socket, bool http2) {
+ssl_st* TlsContext::Impl::create_session(int socket_fd, bool use_http2) {
   std::shared_ptr<SSL_CTX> context;
   {
     const std::lock_guard lock(mutex);
-    context = current;
+    context = ssl_context;
   }
   SSL* session = SSL_new(context.get());
   BIO* bio = BIO_new(socket_method());
@@ -127,11 +127,11 @@ ssl_st* TlsContext::Impl::create_session(int socket, bool http2) {
     return nullptr;
   }
   // NOLINTNEXTLINE(performance-no-int-to-ptr): a pointer is all that OpenSSL keeps for us
-  BIO_set_data(bio, reinterpret_cast<void*>(static_cast<std::intptr_t>(socket)));
+  BIO_set_data(bio, reinterpret_cast<void*>(static_cast<std::intptr_t>(socket_fd)));
   BIO_set_init(bio, 1);
   SSL_set_bio(session, bio, bio);
   SSL_set_accept_state(session);
-  if (http2) SSL_set_app_data(session, const_cast<char*>(kHttp2.data()));
+  if (use_http2) SSL_set_app_data(session, const_cast<char*>(kHttp2.data()));
   return session;
 }
 
@@ -152,22 +152,22 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
 Result<> TlsContext::reload() {
   TRY(auto created, make_context(*impl_));
   const std::lock_guard lock(impl_->mutex);
-  auto result = validate_renewal_period(certificate_expiry(impl_->current.get()), created.get(), SystemClock().wall_time());
-  if (const auto current = certificate_info(impl_->current.get()); result && current)
+  auto result = validate_renewal_period(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
+  if (const auto current = certificate_info(impl_->ssl_context.get()); result && current)
     result = validate_renewal_names(*current, *certificate_info(created.get()), local_host_names());
   if (!result) return fail(std::move(result).error().with_context(impl_->certificate_file));
-  impl_->current = std::move(created);
+  impl_->ssl_context = std::move(created);
   return {};
 }
 
 CertificateInfo TlsContext::current_certificate() {
   const std::lock_guard lock(impl_->mutex);
-  return certificate_info(impl_->current.get()).value_or(CertificateInfo{});
+  return certificate_info(impl_->ssl_context.get()).value_or(CertificateInfo{});
 }
 
 std::optional<Timestamp> TlsContext::expires_at() {
   const std::lock_guard lock(impl_->mutex);
-  return certificate_expiry(impl_->current.get());
+  return certificate_expiry(impl_->ssl_context.get());
 }
 
 }  // namespace cc::http

@@ -21,7 +21,7 @@ inline constexpr const char* kTls12Ciphers = "ECDHE+AESGCM:ECDHE+CHACHA20";
 struct TlsContext::Impl {
   // Creates a server session for a socket, which must outlive it; null when out of memory. Thread-safe. Accepts by ALPN
   // either HTTP/2 or HTTP/1.1.
-  ssl_st* create_session(int socket, bool http2 = false);
+  ssl_st* create_session(int socket_fd, bool use_http2 = false);
 
   // Whether this address may use plain HTTP on a TLS port (plain_http.h).
   bool allows_plain_http(const asio::ip::address& client_ip) const;
@@ -30,7 +30,7 @@ struct TlsContext::Impl {
   std::vector<asio::ip::address> plain_http_allowlist;  // constant once the server listens, like the next member
   bool allow_all_plain_http = false;
   std::mutex mutex;
-  std::shared_ptr<ssl_ctx_st> current;  // guarded by mutex
+  std::shared_ptr<ssl_ctx_st> ssl_context;  // guarded by mutex
 };
 
 }  // namespace cc::http

@@ -29,9 +29,9 @@ void Transport::SessionDeleter::operator()(ssl_st* session) const noexcept {
   SSL_free(session);
 }
 
-Transport::Transport(Socket socket, TlsContext* tls, bool http2)
+Transport::Transport(Socket socket, TlsContext* tls, bool use_http2)
     : socket_(std::move(socket)),
-      ssl_(tls != nullptr ? tls->impl().create_session(socket_.native_handle(), http2) : nullptr),
+      ssl_(tls != nullptr ? tls->impl().create_session(socket_.native_handle(), use_http2) : nullptr),
       tls_(tls) {
   if (tls != nullptr && !ssl_) close();  // never fall back to plain HTTP
 }
@@ -63,7 +63,7 @@ Transport::IoResult Transport::sniff_protocol() {
   if (first < 'A' || first > 'Z') return {};  // no method of HTTP; TLS begins with 0x16
   boost::system::error_code error;
   const auto client = socket_.remote_endpoint(error);
-  needs_tls_ = error || !tls.allows_plain_http(client.address());
+  plain_http_denied_ = error || !tls.allows_plain_http(client.address());
   ssl_.reset();
   return {};
 }
@@ -99,37 +99,37 @@ bool Transport::has_buffered_input() const {
 
 Transport::IoResult Transport::write_tls(std::string_view bytes) {
   IoResult progress;
-  while (progress.bytes < bytes.size()) {
+  while (progress.bytes_transferred < bytes.size()) {
     ERR_clear_error();
     std::size_t written = 0;
-    const int result = SSL_write_ex(ssl_.get(), bytes.data() + progress.bytes, bytes.size() - progress.bytes, &written);
+    const int result = SSL_write_ex(ssl_.get(), bytes.data() + progress.bytes_transferred, bytes.size() - progress.bytes_transferred, &written);
     if (result != 1) {
       progress.status = ssl_status(result);
       return progress;
     }
-    progress.bytes += written;
+    progress.bytes_transferred += written;
   }
   return progress;
 }
 
-Transport::IoResult Transport::write(std::string_view first, std::string_view second) {
+Transport::IoResult Transport::write(std::string_view first_buffer, std::string_view second_buffer) {
   if (ssl_) {
-    if (first.size() + second.size() <= kTlsRecordBytes && !second.empty()) {
+    if (first_buffer.size() + second_buffer.size() <= kTlsRecordBytes && !second_buffer.empty()) {
       thread_local std::string coalesced;
-      coalesced.assign(first).append(second);
+      coalesced.assign(first_buffer).append(second_buffer);
       return write_tls(coalesced);
     }
-    IoResult progress = write_tls(first);
+    IoResult progress = write_tls(first_buffer);
     if (progress.status != Status::done) return progress;
-    const IoResult second_progress = write_tls(second);
-    return {second_progress.status, progress.bytes + second_progress.bytes};
+    const IoResult second_progress = write_tls(second_buffer);
+    return {second_progress.status, progress.bytes_transferred + second_progress.bytes_transferred};
   }
 
   IoResult progress;
-  const std::size_t size = first.size() + second.size();
-  while (progress.bytes < size) {
-    const std::string_view head = first.substr(std::min(progress.bytes, first.size()));
-    const std::string_view tail = second.substr(progress.bytes - (first.size() - head.size()));
+  const std::size_t size = first_buffer.size() + second_buffer.size();
+  while (progress.bytes_transferred < size) {
+    const std::string_view head = first_buffer.substr(std::min(progress.bytes_transferred, first_buffer.size()));
+    const std::string_view tail = second_buffer.substr(progress.bytes_transferred - (first_buffer.size() - head.size()));
     std::array<iovec, 2> buffers{iovec{const_cast<char*>(head.data()), head.size()},
                                 iovec{const_cast<char*>(tail.data()), tail.size()}};
     msghdr message{};
@@ -137,7 +137,7 @@ Transport::IoResult Transport::write(std::string_view first, std::string_view se
     message.msg_iovlen = head.empty() || tail.empty() ? 1 : 2;
     const ssize_t written = ::sendmsg(socket_.native_handle(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
     if (written >= 0) {
-      progress.bytes += static_cast<std::size_t>(written);
+      progress.bytes_transferred += static_cast<std::size_t>(written);
     } else {
       progress.status = would_block() ? Status::want_write : Status::closed;
       return progress;
@@ -146,7 +146,7 @@ Transport::IoResult Transport::write(std::string_view first, std::string_view se
   return progress;
 }
 
-void Transport::shut_down() noexcept {
+void Transport::shutdown() noexcept {
   if (ssl_ && SSL_is_init_finished(ssl_.get()) != 0) {
     ERR_clear_error();
     SSL_shutdown(ssl_.get());

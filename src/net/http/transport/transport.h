@@ -23,20 +23,20 @@ class Transport {
   enum class Status { done, want_read, want_write, closed };
   struct IoResult {
     Status status = Status::done;
-    std::size_t bytes = 0;  // transferred; may be more than 0 with any status
+    std::size_t bytes_transferred = 0;  // transferred; may be more than 0 with any status
   };
 
-  Transport(Socket socket, TlsContext* tls, bool http2 = false);  // null: no TLS; `http2`: protocol to accept by ALPN
+  Transport(Socket socket, TlsContext* tls, bool use_http2 = false);  // null: no TLS; `use_http2`: protocol to accept by ALPN
   ~Transport();
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
   IoResult handshake();  // done immediately for a plain connection, or when the client uses plain HTTP: see below
   IoResult read(char* buffer, std::size_t size);  // done: at least one byte
-  IoResult write(std::string_view first, std::string_view second);
+  IoResult write(std::string_view first_buffer, std::string_view second_buffer);
   // Whether TLS has buffered data that read() has not returned yet. The socket does not become readable for it.
   bool has_buffered_input() const;
-  void shut_down() noexcept;  // closes the sending side
+  void shutdown() noexcept;  // closes the sending side
   void close() noexcept;
   // Makes the socket one of `context`. Call it on the thread of the present context, while nothing waits. The socket is
   // closed if this fails.
@@ -44,7 +44,7 @@ class Transport {
 
   bool is_tls() const { return ssl_ != nullptr; }
   // After the handshake: the client used plain HTTP on a TLS port without permission.
-  bool needs_tls() const { return needs_tls_; }
+  bool is_plain_http_denied() const { return plain_http_denied_; }
   const x509_st* certificate() const;  // this side's certificate; null without TLS
   Socket& socket() { return socket_; }
 
@@ -59,7 +59,7 @@ class Transport {
   Socket socket_;
   std::unique_ptr<ssl_st, SessionDeleter> ssl_;
   TlsContext* tls_;  // until the first byte was checked
-  bool needs_tls_ = false;
+  bool plain_http_denied_ = false;
 };
 
 }  // namespace cc::http

@@ -29,15 +29,15 @@ double sum_series(std::string_view metrics, std::string_view name, std::string_v
 
 std::string to_json(const TestAlert& alert) {
   boost::json::object labels{
-      {"alertname", kTestAlert}, {"severity", "none"}, {"receiver", alert.receiver}, {"test", alert.id}};
+      {"alertname", kTestAlertName}, {"severity", "none"}, {"receiver", alert.receiver}, {"test", alert.id}};
   if (!alert.installation.empty()) labels["installation"] = alert.installation;
   const boost::json::object annotations{
       {"summary", fmt::format("Test: alerts reach {}", alert.receiver)},
       {"description", "This is a test by config-center deploy monitoring test-alert. No action is needed."}};
   return boost::json::serialize(boost::json::array{boost::json::object{{"labels", std::move(labels)},
                                                                        {"annotations", annotations},
-                                                                       {"startsAt", format_time(alert.starts_at)},
-                                                                       {"endsAt", format_time(alert.starts_at + 1min)}}});
+                                                                       {"startsAt", format_timestamp(alert.starts_at)},
+                                                                       {"endsAt", format_timestamp(alert.starts_at + 1min)}}});
 }
 
 Result<std::map<std::string, unsigned>> count_receiver_integrations(std::string_view alertmanager_config, std::string_view receiver) {

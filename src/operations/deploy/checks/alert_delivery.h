@@ -12,7 +12,7 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kTestAlert = "ConfigCenterTest";
+inline constexpr std::string_view kTestAlertName = "ConfigCenterTest";
 
 struct TestAlert {
   std::string receiver, installation;

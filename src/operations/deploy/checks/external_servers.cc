@@ -67,7 +67,7 @@ std::string connection_script(const ExternalServer& server) {
 }
 
 // The variable `files` of log_in.
-std::string login_files(const ExternalServer& server, const LocalFiles& local_files) {
+std::string login_files(const ExternalServer& server, const LocalFileContents& local_files) {
   NodeSettings settings = server.settings;
   std::string lines;
   for (const NodeFile& file : extract_setting_files(settings, local_files, "./"))
@@ -78,7 +78,7 @@ std::string login_files(const ExternalServer& server, const LocalFiles& local_fi
   return lines + "config.yaml " + to_base64(boost::json::serialize(yaml));
 }
 
-std::string login_script(const ExternalServer& server, const LocalFiles& local_files, std::string_view program) {
+std::string login_script(const ExternalServer& server, const LocalFileContents& local_files, std::string_view program) {
   return make_host_script("external", "log_in", {{"program", std::string(program)}, {"files", login_files(server, local_files)}});
 }
 
@@ -87,7 +87,7 @@ LocalizedMessage login_step_name(const ExternalServer& server) {
 }
 
 CheckResult to_check_result(const Host& host, const LocalizedMessage& check, const Result<ProcessResult>& run) {
-  CheckResult result{.host = host.name, .check = check, .verdict = Verdict::not_tested};
+  CheckResult result{.host = host.name, .check_name = check, .verdict = Verdict::not_tested};
   if (!run) {
     result.message = run.error();
     return result;
@@ -105,13 +105,13 @@ bool can_test_locally(const ExternalServer& server) {
   };
   const auto is_readable = [](const auto& entry) { return entry.second == kSystemCaFile && read_file(entry.second); };
   return std::ranges::none_of(server.addresses, is_loopback) &&
-         std::ranges::all_of(host_file_settings(server.settings), is_readable);
+         std::ranges::all_of(filter_absolute_path_settings(server.settings), is_readable);
 }
 
-CheckResult test_login_locally(const HostPool& hosts, const Host& host, const ExternalServer& server, const LocalFiles& local_files,
+CheckResult test_login_locally(const HostPool& hosts, const Host& host, const ExternalServer& server, const LocalFileContents& local_files,
                             const Path& program) {
   CheckResult untested{.host = host.name,
-                    .check = login_step_name(server),
+                    .check_name = login_step_name(server),
                     .verdict = Verdict::not_tested,
                     .message = errors::FoundNotTestableFromHere{}};
   if (!can_test_locally(server)) return untested;
@@ -130,7 +130,7 @@ CheckResult test_login_locally(const HostPool& hosts, const Host& host, const Ex
 
 }  // namespace
 
-std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Host& host, const LocalFiles& local_files,
+std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Host& host, const LocalFileContents& local_files,
                                         const Path& local_binary) {
   const Topology host_view = host_topology(hosts.topology, host.name);
   if (!is_host_listed(host.name, host_view.app.hosts)) return {};
@@ -140,7 +140,7 @@ std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Hos
                             connection->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + kExternalTimeout}));
   };
   std::vector<CheckResult> results;
-  for (const auto& [setting, file] : host_file_settings(configured_node_settings(host_view.app, host.name)))
+  for (const auto& [setting, file] : filter_absolute_path_settings(configured_node_settings(host_view.app, host.name)))
     results.push_back(
         check(errors::StepFile{.path = file}, make_host_script("external", "check_node_file", {{"file", file}})));
   for (const ExternalServer& server : list_external_servers(host_view, host.name)) {
@@ -153,7 +153,7 @@ std::vector<CheckResult> check_external_servers(const HostPool& hosts, const Hos
   return results;
 }
 
-Stage make_external_servers_stage(const Topology& topology, const LocalFiles& local_files, const std::string& program) {
+Stage make_external_servers_stage(const Topology& topology, const LocalFileContents& local_files, const std::string& program) {
   Stage stage{.name = "external"};
   for (const std::string& host : all_node_hosts(topology)) {
     const Topology host_view = host_topology(topology, host);
@@ -161,15 +161,15 @@ Stage make_external_servers_stage(const Topology& topology, const LocalFiles& lo
                          const ShellVariables& variables) {
       stage.steps.push_back({.host = host,
                              .name = std::move(name),
-                             .check = make_host_script("external", check, variables),
-                             .action = make_host_script("external", action, variables),
-                             .undo = ""});
+                             .check_script = make_host_script("external", check, variables),
+                             .apply_script = make_host_script("external", action, variables),
+                             .undo_script = ""});
     };
-    for (const auto& [setting, file] : host_file_settings(configured_node_settings(host_view.app, host))) {
+    for (const auto& [setting, file] : filter_absolute_path_settings(configured_node_settings(host_view.app, host))) {
       add(errors::StepFile{.path = file}, "node_file_is_current", "use_node_file",
           {{"file", file},
            {"note", fmt::format("{}/external/{}", kDeployStateDir, setting)},
-           {"started", fmt::format("{}/started/{}", kDeployStateDir, kServiceUnit)}});
+           {"started", fmt::format("{}/started/{}", kDeployStateDir, kNodeUnit)}});
     }
     for (const ExternalServer& server : list_external_servers(host_view, host)) {
       const std::string files = login_files(server, local_files);
@@ -183,8 +183,8 @@ Stage make_external_servers_stage(const Topology& topology, const LocalFiles& lo
   return stage;
 }
 
-std::vector<Probe> make_external_server_probes(const Topology& topology, const LocalFiles& local_files) {
-  std::vector<Probe> probes;
+std::vector<HostProbe> make_external_server_probes(const Topology& topology, const LocalFileContents& local_files) {
+  std::vector<HostProbe> probes;
   for (const std::string& host : all_node_hosts(topology)) {
     for (const ExternalServer& server : list_external_servers(host_topology(topology, host), host))
       probes.push_back({.host = host, .name = login_step_name(server), .script = login_script(server, local_files, kBinaryPath)});

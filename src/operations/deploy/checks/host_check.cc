@@ -56,7 +56,7 @@ class HostChecker {
  private:
   void report(ErrorValue check, Verdict verdict, ErrorValue message) {
     results_.push_back(
-        {.host = host_.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
+        {.host = host_.name, .check_name = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
 
   // Minimum values; 0: not required and not reported.
@@ -72,8 +72,8 @@ class HostChecker {
 
   void check_hardware() {
     const auto& [cpu, memory, disk, unused] = topology_.requirements.hardware;
-    check_minimum(errors::CheckCpuCores{}, facts_.cores, static_cast<double>(cpu.cores), "");
-    check_minimum(errors::CheckCpuThreads{}, facts_.threads, static_cast<double>(cpu.threads), "");
+    check_minimum(errors::CheckCpuCores{}, facts_.core_count, static_cast<double>(cpu.cores), "");
+    check_minimum(errors::CheckCpuThreads{}, facts_.thread_count, static_cast<double>(cpu.threads), "");
     check_minimum(errors::CheckCpuFrequency{}, facts_.cpu_ghz, cpu.frequency_ghz, "GHz");
     check_minimum(errors::CheckMemory{}, facts_.memory_gb, memory.total_gb, "GB");
     check_minimum(errors::CheckSwap{}, facts_.swap_gb, memory.swap_gb, "GB");
@@ -102,9 +102,9 @@ class HostChecker {
       report(errors::CheckArchitecture{}, os.architecture == facts_.architecture ? Verdict::pass : Verdict::fail,
            errors::FoundAndRequired{.found = facts_.architecture, .required = os.architecture});
     }
-    check_version(errors::CheckKernel{}, runtime.kernel, facts_.kernel);
-    check_version("libc", runtime.libc, facts_.libc);
-    check_version("libstdc++", runtime.libstdcxx, facts_.libstdcxx);
+    check_version(errors::CheckKernel{}, runtime.kernel, facts_.kernel_version);
+    check_version("libc", runtime.libc, facts_.libc_version);
+    check_version("libstdc++", runtime.libstdcxx, facts_.libstdcxx_version);
     if (!facts_.has_systemd) return report("systemd", Verdict::fail, errors::FoundNoSystemd{});
     report("systemd", Verdict::pass, errors::FoundRunning{});
   }
@@ -133,7 +133,7 @@ class HostChecker {
   }
 
   void check_privileges() {
-    if (!facts_.has_root) return report("root", Verdict::fail, errors::FoundNoRoot{});
+    if (!facts_.has_root_access) return report("root", Verdict::fail, errors::FoundNoRoot{});
     report("root", Verdict::pass, errors::FoundRoot{});
   }
 
@@ -166,7 +166,7 @@ class HostChecker {
     for (const auto& [port, owner, yaml_path, for_clients] : host_ports(topology_, host_.name)) {
       if (!facts_.used_ports.contains(port)) {
         report(errors::CheckPort{.port = port}, Verdict::pass, errors::FoundPortFree{.owner = owner});
-      } else if (facts_.is_installed) {
+      } else if (facts_.is_config_center_installed) {
         report(errors::CheckPort{.port = port}, Verdict::warn, errors::FoundPortProbablyOurs{.owner = owner});
       } else {
         report(errors::CheckPort{.port = port}, Verdict::fail, errors::FoundPortInUse{.owner = owner});
@@ -193,11 +193,11 @@ class HostChecker {
              errors::FoundNameUnresolved{.name = other.address});
         continue;
       }
-      const bool is_same_site = find_site(topology_, other.name) == find_site(topology_, host_.name);
+      const bool is_same_site = find_site_by_host(topology_, other.name) == find_site_by_host(topology_, host_.name);
       const double max = is_same_site ? topology_.requirements.hardware.network.latency_ms : 0;
       const LocalizedMessage check = errors::CheckNetwork{.host = other.name};
-      const auto found = facts_.latency_ms.find(other.address);
-      if (found == facts_.latency_ms.end()) {
+      const auto found = facts_.latency_ms_by_address.find(other.address);
+      if (found == facts_.latency_ms_by_address.end()) {
         report(check, Verdict::not_tested, errors::FoundNoPing{});
       } else {
         const std::string latency = fmt::format("{:.3g}", found->second);

@@ -16,7 +16,7 @@ std::string_view to_string(Verdict verdict) noexcept;
 
 struct CheckResult {
   std::string host;
-  ErrorValue check = "";  // "memory", "port 8848", …
+  ErrorValue check_name = "";  // "memory", "port 8848", …
   Verdict verdict = Verdict::pass;
   ErrorValue message = "";  // what was found, what is required, what to do
 };

@@ -49,8 +49,8 @@ class HostCheckTest : public testing::Test {
   CheckResult find(const ErrorValue& check) {
     const auto findings = check_host(topology, topology.hosts[0], facts);
     const auto at =
-        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check); });
-    return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told"} : *at;
+        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check_name); });
+    return at == findings.end() ? CheckResult{.host = {}, .check_name = "nothing was told"} : *at;
   }
   Verdict verdict(const ErrorValue& check) { return find(check).verdict; }
 
@@ -80,12 +80,12 @@ TEST_F(HostCheckTest, ComparesHardwareWithTheRequirements) {
   EXPECT_THAT(to_english(find(errors::CheckDiskFree{}).message),
               HasReason("found_and_required", {{"found", "51.2 GB"}, {"required", 60}}));
   EXPECT_EQ(verdict(errors::CheckDiskIops{}), Verdict::pass);
-  EXPECT_EQ(to_english(find(errors::CheckSwap{}).check), "nothing was told") << "it is not required";
+  EXPECT_EQ(to_english(find(errors::CheckSwap{}).check_name), "nothing was told") << "it is not required";
 }
 
 TEST_F(HostCheckTest, ReportsSkippedChecks) {
-  facts.cores.reset();
-  facts.kernel.clear();
+  facts.core_count.reset();
+  facts.kernel_version.clear();
   EXPECT_EQ(verdict(errors::CheckCpuCores{}), Verdict::not_tested);
   EXPECT_EQ(verdict(errors::CheckKernel{}), Verdict::not_tested);
   EXPECT_EQ(verdict(errors::CheckClock{}), Verdict::not_tested);
@@ -108,7 +108,7 @@ TEST_F(HostCheckTest, RejectsAUsedPortUnlessTheInstallationUsesIt) {
   EXPECT_EQ(verdict(errors::CheckPort{.port = 7848}), Verdict::fail);
   EXPECT_THAT(to_english(find(errors::CheckPort{.port = 7848}).message),
               HasReason("found_port_in_use", {{"owner", errors::PortOfRaft{}}}));
-  facts.is_installed = true;
+  facts.is_config_center_installed = true;
   EXPECT_EQ(verdict(errors::CheckPort{.port = 7848}), Verdict::warn);
 }
 
@@ -125,12 +125,12 @@ TEST_F(HostCheckTest, RequiresSynchronisedClocks) {
 
 TEST_F(HostCheckTest, RequiresALowLatencyBetweenHosts) {
   EXPECT_EQ(verdict(errors::CheckNetwork{.host = "b"}), Verdict::pass);
-  facts.latency_ms["10.0.0.2"] = 1.5;
+  facts.latency_ms_by_address["10.0.0.2"] = 1.5;
   EXPECT_EQ(verdict(errors::CheckNetwork{.host = "b"}), Verdict::fail);
 }
 
 TEST_F(HostCheckTest, RequiresRootCommandsWithoutAPassword) {
-  facts.has_root = false;
+  facts.has_root_access = false;
   EXPECT_EQ(verdict("root"), Verdict::fail);
 }
 
@@ -148,7 +148,7 @@ TEST_F(HostCheckTest, ReportsAndCorrectsKernelLimits) {
 }
 
 TEST_F(HostCheckTest, RejectsFoldersThatCannotBeWritten) {
-  EXPECT_EQ(to_english(find(errors::CheckFolders{}).check), "nothing was told");
+  EXPECT_EQ(to_english(find(errors::CheckFolders{}).check_name), "nothing was told");
   facts.read_only_dirs = {"/opt"};
   EXPECT_EQ(verdict(errors::CheckFolders{}), Verdict::fail);
 }
@@ -160,10 +160,10 @@ TEST(HostFacts, RejectIncompleteOutput) {
 
 TEST(HostFacts, IgnoreInvalidValues) {
   const HostFacts facts = parse_host_facts("cores=many\nmemory_kb=\nport=99999\nport=x\nlatency=10.0.0.1\ndone=yes\n").value();
-  EXPECT_FALSE(facts.cores);
+  EXPECT_FALSE(facts.core_count);
   EXPECT_FALSE(facts.memory_gb);
   EXPECT_TRUE(facts.used_ports.empty());
-  EXPECT_TRUE(facts.latency_ms.empty());
+  EXPECT_TRUE(facts.latency_ms_by_address.empty());
 }
 
 TEST(HostFacts, AreReadFromThisMachine) {
@@ -176,11 +176,11 @@ TEST(HostFacts, AreReadFromThisMachine) {
   const auto facts =
       gather_host_facts(*connect_to_host(topology, topology.hosts[0]), topology, topology.hosts[0], clock, {clock, clock.now() + 1min});
   ASSERT_TRUE(facts) << facts.error().message;
-  EXPECT_GE(facts->threads.value(), 1u);
+  EXPECT_GE(facts->thread_count.value(), 1u);
   EXPECT_GT(facts->memory_gb.value(), 0.1);
   EXPECT_GT(facts->free_disk_gb.value(), 0);
-  EXPECT_FALSE(facts->kernel.empty());
-  EXPECT_FALSE(facts->libc.empty());
+  EXPECT_FALSE(facts->kernel_version.empty());
+  EXPECT_FALSE(facts->libc_version.empty());
   EXPECT_FALSE(facts->installed_packages.contains("no-such-package"));
   EXPECT_FALSE(facts->package_architecture.empty());
   EXPECT_EQ(facts->clock_offset.value(), 0ms);

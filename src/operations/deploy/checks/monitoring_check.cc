@@ -31,9 +31,9 @@ Result<std::string> run_tool(const std::vector<std::string>& command, const Dead
 }
 
 CheckResult tool_check_result(const Host& host, const std::string& check, const Result<std::string>& output) {
-  if (output) return {.host = host.name, .check = check};
+  if (output) return {.host = host.name, .check_name = check};
   const Verdict verdict = output.error().code == Code::not_found ? Verdict::not_tested : Verdict::fail;
-  return {.host = host.name, .check = check, .verdict = verdict, .message = output.error()};
+  return {.host = host.name, .check_name = check, .verdict = verdict, .message = output.error()};
 }
 
 // Converts the queries of a dashboard to recording rules, since promtool only checks queries in rules.

@@ -33,7 +33,7 @@ std::string listen_script(const std::vector<Port>& ports, const std::string& pid
 std::string port_probe_script(const Topology& topology, const std::vector<RequiredConnection>& connections) {
   std::string targets;
   for (const RequiredConnection& connection : connections)
-    targets += fmt::format("{} {} {}\n", connection.to, topology.host(connection.to).address, connection.port);
+    targets += fmt::format("{} {} {}\n", connection.target_host, topology.host(connection.target_host).address, connection.port);
   return make_host_script("network", "reach_ports", {{"targets", targets}});
 }
 
@@ -90,7 +90,7 @@ class NetworkProber {
  public:
   NetworkProber(const HostPool& hosts, const std::map<std::string, HostFacts>& facts) : hosts_(hosts) {
     for (const auto& [name, found] : facts) {
-      if (!found.has_root) continue;
+      if (!found.has_root_access) continue;
       network_.tested_hosts.insert(name);
       host_names_.push_back(name);
       for (const PortAssignment& entry : host_ports(hosts_.topology, name))
@@ -131,7 +131,7 @@ class NetworkProber {
   void probe_ports(const std::string& name) {
     std::vector<RequiredConnection> connections = required_connections(hosts_.topology);
     std::erase_if(connections,
-                  [&](const RequiredConnection& connection) { return connection.from != name || !network_.tested_hosts.contains(connection.to); });
+                  [&](const RequiredConnection& connection) { return connection.source_host != name || !network_.tested_hosts.contains(connection.target_host); });
     if (connections.empty()) return;
     const auto output = run_on_host(name, port_probe_script(hosts_.topology, connections));
     if (!output) return;
@@ -171,7 +171,7 @@ std::vector<RequiredConnection> required_connections(const Topology& topology) {
   for (const Host& host : topology.hosts) {
     for (const PortAssignment& entry : host_ports(topology, host.name)) {
       for (const std::string& from : port_clients(topology, host, entry)) {
-        if (from != host.name) connections.push_back({.from = from, .to = host.name, .port = entry.port, .service = entry.service});
+        if (from != host.name) connections.push_back({.source_host = from, .target_host = host.name, .port = entry.port, .service_name = entry.service_name});
       }
     }
   }
@@ -186,7 +186,7 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
   std::vector<CheckResult> results;
   const auto report = [&](ErrorValue check, Verdict verdict, ErrorValue message) {
     results.push_back(
-        {.host = host.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
+        {.host = host.name, .check_name = std::move(check), .verdict = verdict, .message = std::move(message)});
   };
   const bool is_tested = network.tested_hosts.contains(host.name);
   const std::vector<RequiredConnection> connections = required_connections(topology);
@@ -198,11 +198,11 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
     std::vector<Port> reached;
     std::vector<LocalizedMessage> not_reached;
     for (const RequiredConnection& connection : connections) {
-      if (connection.from != host.name || connection.to != other.name) continue;
-      if (network.reachable_ports.contains({connection.from, connection.to, connection.port})) {
+      if (connection.source_host != host.name || connection.target_host != other.name) continue;
+      if (network.reachable_ports.contains({connection.source_host, connection.target_host, connection.port})) {
         reached.push_back(connection.port);
       } else {
-        not_reached.push_back(errors::FoundPortOf{.port = connection.port, .owner = connection.service});
+        not_reached.push_back(errors::FoundPortOf{.port = connection.port, .owner = connection.service_name});
       }
     }
     const LocalizedMessage ports = errors::CheckPortsOfHost{.host = other.name};
@@ -213,7 +213,7 @@ std::vector<CheckResult> check_network(const Topology& topology, const Host& hos
     } else if (!reached.empty()) {
       report(ports, Verdict::pass, errors::FoundPortsReached{.ports = reached});
     }
-    if (required == 0 || find_site(topology, host.name) != find_site(topology, other.name)) continue;
+    if (required == 0 || find_site_by_host(topology, host.name) != find_site_by_host(topology, other.name)) continue;
     const auto found = network.bandwidth_mbps.find({host.name, other.name});
     if (found == network.bandwidth_mbps.end()) {
       not_measured.push_back(other.name);

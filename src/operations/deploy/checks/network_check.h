@@ -18,9 +18,9 @@ namespace cc::deploy {
 
 // A connection that one host needs to a port of another. Both are host names.
 struct RequiredConnection {
-  std::string from, to;
+  std::string source_host, target_host;
   Port port = 0;
-  ErrorValue service;  // "the node's Raft"
+  ErrorValue service_name;  // "the node's Raft"
 };
 std::vector<RequiredConnection> required_connections(const Topology& topology);
 

@@ -24,8 +24,8 @@ using testing::HasSubstr;
 
 CheckResult find(const std::vector<CheckResult>& findings, const ErrorValue& check) {
   const auto at =
-      std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check); });
-  return at == findings.end() ? CheckResult{.host = {}, .check = "nothing was told"} : *at;
+      std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check_name); });
+  return at == findings.end() ? CheckResult{.host = {}, .check_name = "nothing was told"} : *at;
 }
 
 class NetworkCheck : public testing::Test {
@@ -51,7 +51,7 @@ TEST_F(NetworkCheck, ListsTheRequiredConnections) {
   const auto ways = required_connections(topology);
   const auto has = [&](const char* from, const char* to, Port port) {
     return std::ranges::any_of(
-        ways, [&](const RequiredConnection& way) { return way.from == from && way.to == to && way.port == port; });
+        ways, [&](const RequiredConnection& way) { return way.source_host == from && way.target_host == to && way.port == port; });
   };
   EXPECT_TRUE(has("a", "b", topology.app.raft_port));
   EXPECT_TRUE(has("b", "a", topology.app.metrics_port));
@@ -63,14 +63,14 @@ TEST_F(NetworkCheck, RequiresThePortsOfAllClients) {
   topology.load_balancer.emplace().hosts = {"b"};
   std::vector<std::string> ways;
   for (const RequiredConnection& way : required_connections(topology))
-    ways.push_back(way.from + " to " + way.to + ":" + std::to_string(way.port));
+    ways.push_back(way.source_host + " to " + way.target_host + ":" + std::to_string(way.port));
   EXPECT_THAT(ways,
               testing::UnorderedElementsAre("b to a:8848", "b to a:9848", "a to b:443", "a to b:80", "a to b:1443"));
 }
 
 TEST_F(NetworkCheck, MeasuresBetweenAllHostsAndStopsItsProcesses) {
   topology.requirements.hardware.network.bandwidth_mbps = 1;
-  const HostFacts facts{.has_root = true};
+  const HostFacts facts{.has_root_access = true};
   const NetworkMeasurements network = measure_network({.topology = topology,
                                            .connect = [](const Host&) { return std::make_unique<FakeHost>("/", true); },
                                            .clock = clock},

@@ -51,7 +51,7 @@ class SystemChecker {
  private:
   void report(ErrorValue check, Verdict verdict, ErrorValue message) {
     results_.push_back(
-        {.host = host_.name, .check = std::move(check), .verdict = verdict, .message = std::move(message)});
+        {.host = host_.name, .check_name = std::move(check), .verdict = verdict, .message = std::move(message)});
   }
 
   void check_binary(const ProgramRelease& release) {
@@ -61,10 +61,10 @@ class SystemChecker {
       return report(check, Verdict::fail,
                   errors::FoundOtherArchitecture{.package = release.architecture, .host = facts_.package_architecture});
     }
-    if (const auto range = VersionRange::parse(">=" + libc); range && !range->contains(facts_.libc)) {
+    if (const auto range = VersionRange::parse(">=" + libc); range && !range->contains(facts_.libc_version)) {
       return report(
           check, Verdict::fail,
-          errors::FoundOldLibc{.needed = libc, .found = facts_.libc, .debian = kDebianReleases.front().version});
+          errors::FoundOldLibc{.needed = libc, .found = facts_.libc_version, .debian = kDebianReleases.front().version});
     }
     report(check, Verdict::pass, errors::FoundPackageRuns{});
   }
@@ -84,8 +84,8 @@ class SystemChecker {
   std::set<unsigned long> postgresql_versions(const std::string& host) const {
     const auto found = facts_by_host_.find(host);
     if (found == facts_by_host_.end()) return {};
-    std::set<unsigned long> versions = found->second.postgresql_clusters;
-    versions.insert(package_major_version(found->second, "postgresql", &DebianRelease::postgresql));
+    std::set<unsigned long> versions = found->second.postgresql_cluster_versions;
+    versions.insert(package_major_version(found->second, "postgresql", &DebianRelease::postgresql_version));
     versions.erase(0);
     return versions;
   }
@@ -107,7 +107,7 @@ class SystemChecker {
 
   unsigned long redis_version(const std::string& host) const {
     const auto found = facts_by_host_.find(host);
-    return found == facts_by_host_.end() ? 0 : package_major_version(found->second, "redis-server", &DebianRelease::redis);
+    return found == facts_by_host_.end() ? 0 : package_major_version(found->second, "redis-server", &DebianRelease::redis_version);
   }
 
   // With Sentinels, each server that runs may be the primary.

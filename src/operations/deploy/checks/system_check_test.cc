@@ -26,7 +26,7 @@ class SystemCheckTest : public testing::Test {
   CheckResult find(const std::string& host, const ErrorValue& check) const {
     const auto findings = check_system(topology, topology.host(host), facts, release);
     const auto at =
-        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check); });
+        std::ranges::find(findings, english_message(check), [](const CheckResult& entry) { return to_english(entry.check_name); });
     return at == findings.end() ? CheckResult{.verdict = Verdict::not_tested, .message = "no result"} : *at;
   }
 
@@ -85,7 +85,7 @@ TEST_F(SystemCheckTest, RefusesAReplicaWithAnotherVersionOfPostgresql) {
 
 TEST_F(SystemCheckTest, RefusesADatabaseHostThatWasUpgradedInPlace) {
   facts["a"] = debian("13");
-  facts["a"].postgresql_clusters = {15};
+  facts["a"].postgresql_cluster_versions = {15};
   facts["a"].installed_packages["postgresql"] = "17+278";
   EXPECT_EQ(find("a", errors::CheckDatabaseVersion{}).verdict, Verdict::fail);
   EXPECT_THAT(to_english(find("a", errors::CheckDatabaseVersion{}).message), HasSubstr("15, 17"));

@@ -32,14 +32,14 @@ using namespace std::chrono_literals;
 
 constexpr auto kProbeTimeout = 3min;  // for one component
 
-Probe service_probe(const SystemdService& service) {
+HostProbe service_probe(const SystemdService& service) {
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
           .script = make_host_script("verify", "verify_service", {{"unit", service.unit}, {"ready", service.readiness_script}}),
           .component = service.component};
 }
 
-Probe database_replication_probe(const Topology& topology) {
+HostProbe database_replication_probe(const Topology& topology) {
   const DatabaseSpec& database = *topology.database;
   return {.host = database.primary,
           .name = errors::CheckDatabaseReplication{},
@@ -50,7 +50,7 @@ Probe database_replication_probe(const Topology& topology) {
           .component = "database"};
 }
 
-Probe cache_replication_probe(const Topology& topology, const Secrets& secrets) {
+HostProbe cache_replication_probe(const Topology& topology, const Secrets& secrets) {
   const CacheSpec& cache = *topology.cache;
   return {.host = cache.replicas.front(),
           .name = errors::CheckCacheReplication{},
@@ -58,7 +58,7 @@ Probe cache_replication_probe(const Topology& topology, const Secrets& secrets) 
           .component = "cache"};
 }
 
-Probe sentinel_quorum_probe(const Topology& topology, const Secrets& secrets) {
+HostProbe sentinel_quorum_probe(const Topology& topology, const Secrets& secrets) {
   const CacheSpec& cache = *topology.cache;
   return {.host = cache.sentinels.front(),
           .name = errors::CheckSentinelQuorum{},
@@ -68,7 +68,7 @@ Probe sentinel_quorum_probe(const Topology& topology, const Secrets& secrets) {
           .component = "sentinel"};
 }
 
-Probe leader_probe(const Topology& topology, const std::string& host) {
+HostProbe leader_probe(const Topology& topology, const std::string& host) {
   return {.host = host,
           .name = errors::CheckLeader{},
           .script = make_host_script("verify", "verify_leader",
@@ -78,7 +78,7 @@ Probe leader_probe(const Topology& topology, const std::string& host) {
           .component = "app"};
 }
 
-Probe balancer_probe(const Topology& topology, const std::string& host) {
+HostProbe balancer_probe(const Topology& topology, const std::string& host) {
   return {.host = host,
           .name = errors::CheckBalancer{},
           .script = make_host_script("verify", "verify_balancer",
@@ -89,7 +89,7 @@ Probe balancer_probe(const Topology& topology, const std::string& host) {
           .component = "load_balancer"};
 }
 
-Probe virtual_address_probe(const Topology& topology) {
+HostProbe virtual_address_probe(const Topology& topology) {
   const std::string address = topology.load_balancer->virtual_ip();
   return {.host = topology.app.hosts.front(),
           .name = errors::CheckVirtualAddress{},
@@ -98,7 +98,7 @@ Probe virtual_address_probe(const Topology& topology) {
               {{"binary", std::string(kBinaryPath)}, {"url", balancer_url(topology, address)}, {"address", address}})};
 }
 
-Probe address_holder_probe(const Topology& topology, const std::string& host) {
+HostProbe address_holder_probe(const Topology& topology, const std::string& host) {
   const std::string address = topology.load_balancer->virtual_ip();
   return {.host = host,
           .name = errors::CheckAddressHolder{.address = address},
@@ -107,7 +107,7 @@ Probe address_holder_probe(const Topology& topology, const std::string& host) {
           .exactly_one_must_pass = true};
 }
 
-Probe scrape_targets_probe(const Topology& topology, const Secrets& secrets) {
+HostProbe scrape_targets_probe(const Topology& topology, const Secrets& secrets) {
   const PrometheusSpec& prometheus = *topology.prometheus;
   const std::string address(local_address(topology.host(prometheus.host)));
   const std::string login = fmt::format("{}:{}", kMonitoringUser, secrets.monitoring_password);
@@ -136,7 +136,7 @@ std::vector<std::string> balancer_addresses(const Topology& topology) {
 }
 
 // Runs `config-center cluster probe` with the settings of a node.
-Probe entry_points_probe(const Topology& topology) {
+HostProbe entry_points_probe(const Topology& topology) {
   const std::string& host = topology.app.hosts.front();
   std::vector<std::string> balancers = balancer_addresses(topology), urls;
   for (const std::string& address : balancers)
@@ -148,13 +148,13 @@ Probe entry_points_probe(const Topology& topology) {
           .name = errors::CheckEntryPoints{},
           .script = make_host_script("verify", "verify_entry_points",
                                 {{"binary", std::string(kBinaryPath)},
-                                 {"user", std::string(kServiceUser)},
-                                 {"settings", std::string(kServiceSettingsPath)},
+                                 {"user", std::string(kNodeUser)},
+                                 {"settings", std::string(kNodeSettingsPath)},
                                  {"urls", fmt::format("{}", fmt::join(urls, " "))},
                                  {"balancers", fmt::format("{}", fmt::join(balancers, " "))}})};
 }
 
-Probe protocol_ports_probe(const Topology& topology) {
+HostProbe protocol_ports_probe(const Topology& topology) {
   std::string endpoints;
   const auto add = [&](const ProtocolPort& protocol, std::string_view address, Port port, bool tls) {
     endpoints += fmt::format("{} {} {} {} {}\n", protocol.product, protocol.is_grpc ? "grpc" : "http", address, port,
@@ -166,7 +166,7 @@ Probe protocol_ports_probe(const Topology& topology) {
   }
   for (const FrontendPort& entry : frontend_ports(topology)) {
     for (const std::string& address : balancer_addresses(topology))
-      add(entry.backend, address, entry.port, entry.tls);
+      add(entry.backend, address, entry.port, entry.uses_tls);
   }
   return {.host = topology.app.hosts.front(),
           .name = errors::CheckProtocolPorts{},
@@ -175,12 +175,12 @@ Probe protocol_ports_probe(const Topology& topology) {
 
 }  // namespace
 
-std::vector<Probe> make_health_gate_probes(const Topology& topology, const Secrets& secrets) {
-  std::vector<Probe> probes;
+std::vector<HostProbe> make_health_gate_probes(const Topology& topology, const Secrets& secrets) {
+  std::vector<HostProbe> probes;
   if (topology.database && !topology.database->replicas.empty()) probes.push_back(database_replication_probe(topology));
   if (topology.cache && !topology.cache->replicas.empty()) probes.push_back(cache_replication_probe(topology, secrets));
   if (topology.cache && !topology.cache->sentinels.empty()) probes.push_back(sentinel_quorum_probe(topology, secrets));
-  for (const Topology& site : topologies_by_site(topology)) {
+  for (const Topology& site : split_topology_by_site(topology)) {
     for (const std::string& host : site.app.hosts)
       probes.push_back(leader_probe(site, host));
     if (!site.load_balancer) continue;
@@ -190,13 +190,13 @@ std::vector<Probe> make_health_gate_probes(const Topology& topology, const Secre
   return probes;
 }
 
-std::vector<Probe> make_verification_probes(const Topology& topology, const Secrets& secrets) {
-  std::vector<Probe> probes;
+std::vector<HostProbe> make_verification_probes(const Topology& topology, const Secrets& secrets) {
+  std::vector<HostProbe> probes;
   for (const SystemdService& service : list_services(topology, secrets))
     probes.push_back(service_probe(service));
-  for (Probe& gate : make_health_gate_probes(topology, secrets))
+  for (HostProbe& gate : make_health_gate_probes(topology, secrets))
     probes.push_back(std::move(gate));
-  for (const Topology& site : topologies_by_site(topology)) {
+  for (const Topology& site : split_topology_by_site(topology)) {
     if (const auto& balancer = site.load_balancer; balancer && !balancer->virtual_address.empty()) {
       probes.push_back(virtual_address_probe(site));
       for (const std::string& host : balancer->hosts)
@@ -211,8 +211,8 @@ std::vector<Probe> make_verification_probes(const Topology& topology, const Secr
 
 namespace {
 
-CheckResult run_probe(HostConnection& connection, const Probe& probe, const Clock& clock) {
-  CheckResult finding{.host = probe.host, .check = probe.name};
+CheckResult run_probe(HostConnection& connection, const HostProbe& probe, const Clock& clock) {
+  CheckResult finding{.host = probe.host, .check_name = probe.name};
   const auto result = connection.run(wrap_as_root(make_host_script("steps", "run_probe", {{"probe", probe.script}})),
                                   {clock, clock.now() + kProbeTimeout});
   if (!result) {
@@ -227,7 +227,7 @@ CheckResult run_probe(HostConnection& connection, const Probe& probe, const Cloc
 
 // Combines the results of probes that succeed on only one host. The first result describes the outcome, the others are
 // removed.
-void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vector<Probe>& probes) {
+void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vector<HostProbe>& probes) {
   std::map<std::string, std::vector<std::size_t>> groups;
   for (std::size_t i = 0; i < probes.size(); ++i)
     if (probes[i].exactly_one_must_pass) groups[to_english(probes[i].name)].push_back(i);
@@ -256,7 +256,7 @@ void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vect
 
 }  // namespace
 
-std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<Probe>& probes,
+std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<HostProbe>& probes,
                                 const std::function<void()>& on_progress) {
   std::vector<CheckResult> findings(probes.size());
   std::mutex mutex;
@@ -271,7 +271,7 @@ std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<Pro
         if (!reached) findings[i].verdict = Verdict::fail;
       } else {
         findings[i] = {.host = host.name,
-                       .check = probes[i].name,
+                       .check_name = probes[i].name,
                        .verdict = Verdict::not_tested,
                        .message = errors::FoundHostUnreachable{}};
       }

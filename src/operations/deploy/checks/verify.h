@@ -15,21 +15,21 @@ namespace cc::deploy {
 
 // The exit status for a warning. A probe is a script for root on a host. It succeeds, or prints the problem.
 inline constexpr int kExitWarning = 3;
-struct Probe {
+struct HostProbe {
   std::string host;
   LocalizedMessage name;
   std::string script;
   bool exactly_one_must_pass = false;    // of all probes with this name, exactly one must succeed
   std::string component = {};  // the one on `host` that it checks; empty if it checks the installation as a whole
 };
-std::vector<Probe> make_verification_probes(const Topology& topology, const Secrets& secrets);
+std::vector<HostProbe> make_verification_probes(const Topology& topology, const Secrets& secrets);
 // The probes that must succeed before the next host is changed: replication, quorum, each node reaches a leader, and
 // the load balancers see the nodes. Each waits for some time, changes nothing, and is fast in a healthy installation.
-std::vector<Probe> make_health_gate_probes(const Topology& topology, const Secrets& secrets);
+std::vector<HostProbe> make_health_gate_probes(const Topology& topology, const Secrets& secrets);
 
 // Runs the probes, one after the other on each host, with a result for each. Probes with exactly_one_must_pass share one result.
 // An unreachable host fails once. Calls `on_progress` after each result, from several threads, one call at a time.
 std::vector<CheckResult> run_probes(
-    const HostPool& hosts, const std::vector<Probe>& probes, const std::function<void()>& on_progress = [] {});
+    const HostPool& hosts, const std::vector<HostProbe>& probes, const std::function<void()>& on_progress = [] {});
 
 }  // namespace cc::run_deploy_apply

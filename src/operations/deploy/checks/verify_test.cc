@@ -22,7 +22,7 @@ class Verify : public testing::Test {
 
   void give_address_to(const char* host) { EXPECT_TRUE(write_file(directory.path() / host / "address", "")); }
 
-  std::vector<CheckResult> run(const std::vector<Probe>& probes) {
+  std::vector<CheckResult> run(const std::vector<HostProbe>& probes) {
     return run_probes({.topology = topology,
                    .connect =
                        [this](const Host& host) {
@@ -32,10 +32,10 @@ class Verify : public testing::Test {
                   probes);
   }
 
-  const std::vector<Probe> address{
-      {.host = "a", .name = make_phrase("one has it"), .script = "[ -e address ]\n", .exactly_one_must_pass = true},
-      {.host = "a", .name = make_phrase("other"), .script = "true\n"},
-      {.host = "b", .name = make_phrase("one has it"), .script = "[ -e address ]\n", .exactly_one_must_pass = true}};
+  const std::vector<HostProbe> address{
+      {.host = "a", .name = make_test_message("one has it"), .script = "[ -e address ]\n", .exactly_one_must_pass = true},
+      {.host = "a", .name = make_test_message("other"), .script = "true\n"},
+      {.host = "b", .name = make_test_message("one has it"), .script = "[ -e address ]\n", .exactly_one_must_pass = true}};
   TempDirectory directory;
   Topology topology;
   SystemClock clock;
@@ -43,8 +43,8 @@ class Verify : public testing::Test {
 };
 
 TEST_F(Verify, ReportsTheResultOfEachProbe) {
-  const auto findings = run({{.host = "a", .name = make_phrase("good"), .script = "true\n"},
-                             {.host = "b", .name = make_phrase("bad"), .script = "echo 'it is broken'; exit 1\n"}});
+  const auto findings = run({{.host = "a", .name = make_test_message("good"), .script = "true\n"},
+                             {.host = "b", .name = make_test_message("bad"), .script = "echo 'it is broken'; exit 1\n"}});
   ASSERT_EQ(findings.size(), 2U);
   EXPECT_EQ(findings[0].verdict, Verdict::pass);
   EXPECT_EQ(findings[1].verdict, Verdict::fail);
@@ -52,7 +52,7 @@ TEST_F(Verify, ReportsTheResultOfEachProbe) {
 }
 
 TEST_F(Verify, SupportsWarnings) {
-  const auto findings = run({{.host = "a", .name = make_phrase("busy"), .script = "echo 'not compared'; exit 3\n"}});
+  const auto findings = run({{.host = "a", .name = make_test_message("busy"), .script = "echo 'not compared'; exit 3\n"}});
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_EQ(findings[0].verdict, Verdict::warn);
   EXPECT_EQ(to_english(findings[0].message), "not compared");
@@ -60,8 +60,8 @@ TEST_F(Verify, SupportsWarnings) {
 
 TEST_F(Verify, FailsOnceForAnUnreachableHost) {
   away = "a";
-  const auto findings = run({{.host = "a", .name = make_phrase("first"), .script = "true\n"},
-                             {.host = "a", .name = make_phrase("second"), .script = "true\n"}});
+  const auto findings = run({{.host = "a", .name = make_test_message("first"), .script = "true\n"},
+                             {.host = "a", .name = make_test_message("second"), .script = "true\n"}});
   EXPECT_EQ(findings[0].verdict, Verdict::fail);
   EXPECT_EQ(findings[1].verdict, Verdict::not_tested);
 }
@@ -72,7 +72,7 @@ TEST_F(Verify, ReportsOneResultForAnExclusiveProbe) {
   ASSERT_EQ(findings.size(), 2U);
   EXPECT_EQ(findings[0].verdict, Verdict::pass);
   EXPECT_EQ(to_english(findings[0].message), "on b");
-  EXPECT_EQ(to_english(findings[1].check), "other");
+  EXPECT_EQ(to_english(findings[1].check_name), "other");
 }
 
 TEST_F(Verify, FailsIfNoHostPassesAnExclusiveProbe) {
@@ -90,8 +90,8 @@ TEST_F(Verify, FailsIfTwoHostsPassAnExclusiveProbe) {
 
 TEST_F(Verify, SkipsAnExclusiveProbeIfAHostIsUnreachable) {
   give_address_to("a");
-  std::vector<Probe> probes = address;
-  probes.insert(probes.begin(), {.host = "b", .name = make_phrase("first"), .script = "true\n"});
+  std::vector<HostProbe> probes = address;
+  probes.insert(probes.begin(), {.host = "b", .name = make_test_message("first"), .script = "true\n"});
   away = "b";
   const auto findings = run(probes);
   EXPECT_EQ(findings[1].verdict, Verdict::not_tested);

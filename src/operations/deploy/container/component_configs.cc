@@ -47,13 +47,13 @@ frontend statistics
 // If TLS ends at a proxy before the containers, or is not used, clients speak plain HTTP on the same port.
 std::string render_container_haproxy(const Topology& topology, const ContainerServices& services) {
   const TlsSpec& tls = topology.security.tls;
-  HaproxyConfig balancing{.server_defaults = "resolvers names init-addr last,libc,none", .is_edge_proxy = true};
+  HaproxyConfig balancing{.default_server_arguments = "resolvers names init-addr last,libc,none", .is_edge_proxy = true};
   const auto bind = [&](Port port, bool is_grpc) {
     if (tls.serves_plain_http()) return fmt::format("bind :{}", port);
     return fmt::format("bind :{} {}", port, tls_bind_arguments(fmt::format("crt {}", kContainerCertificatePath), is_grpc));
   };
   (tls.serves_plain_http() ? balancing.http_bind : balancing.https_bind) = bind(topology.app.port, false);
-  if (tls.enabled) balancing.server_defaults += fmt::format(" ssl verify required ca-file {}", kContainerCertificatePath);
+  if (tls.enabled) balancing.default_server_arguments += fmt::format(" ssl verify required ca-file {}", kContainerCertificatePath);
   for (const ContainerService& node : services.nodes) {
     balancing.nodes.push_back({.name = node.name,
                                .address = node.name,
@@ -190,7 +190,7 @@ exec redis-server /data/redis.conf
 
 std::string render_redis_entrypoint(const CacheSpec& cache) {
   std::string names;
-  for (const ServerSetting& setting : redis_data_settings(cache))
+  for (const DatastoreSetting& setting : redis_data_settings(cache))
     names += fmt::format("|{} ", setting.name);
   return replace_placeholder(replace_placeholder(kRedisEntrypoint, "{passwords}", render_redis_password_settings("$password")), "{names}", names);
 }
@@ -231,7 +231,7 @@ std::string render_container_scrape_job(std::string_view job, const std::vector<
 }
 
 // A target that the topology adds.
-std::string render_container_scrape_job(const MonitoringSpec::Target& target) {
+std::string render_container_scrape_job(const MonitoringSpec::ScrapeTarget& target) {
   std::string out = fmt::format("  - job_name: {}\n", double_quote(target.job, DollarEscaping::none));
   if (!target.path.empty())
     out += fmt::format("    metrics_path: {}\n", double_quote(target.path, DollarEscaping::none));
@@ -260,7 +260,7 @@ std::string render_container_prometheus(const Topology& topology, const Containe
   out += render_container_scrape_job("prometheus", {{"localhost", ""}}, 9090);
   if (topology.alertmanager) out += render_container_scrape_job("alertmanager", {{"alertmanager", ""}}, 9093);
   if (topology.grafana) out += render_container_scrape_job("grafana", {{"grafana", ""}}, 3000);
-  for (const MonitoringSpec::Target& target : topology.monitoring.targets)
+  for (const MonitoringSpec::ScrapeTarget& target : topology.monitoring.targets)
     out += render_container_scrape_job(target);
   return out;
 }
@@ -323,7 +323,7 @@ RenderedFiles render_component_configs(const Topology& topology) {
   return out;
 }
 
-RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFiles& local_files) {
+RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFileContents& local_files) {
   RenderedFiles out{{.path = "Dockerfile", .content = render_dockerfile(topology)},
                     {.path = "compose.yaml", .content = render_compose_file(topology)},
                     {.path = ".env", .content = render_env_file(topology, version), .create_only = true}};
@@ -334,7 +334,7 @@ RenderedFiles render_container_files(const Topology& topology, std::string_view 
     out.push_back({.path = fmt::format("{}/{}", kNodeFilesDir, file.name),
                    .content = std::move(file.content),
                    .mode = 0444,
-                   .secret = true});
+                   .is_secret = true});
   }
   return out;
 }

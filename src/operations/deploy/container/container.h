@@ -23,6 +23,6 @@ std::string render_env_file(const Topology& topology, std::string_view version);
 // The folder of the installation: all files above, and config/ with the files that the compose file mounts. Paths are
 // relative to the folder. Files that users edit are marked with `once`.
 // Files marked with `secret` come from the settings of the nodes: their folder must be closed to other users.
-RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFiles& local_files = {});
+RenderedFiles render_container_files(const Topology& topology, std::string_view version, const LocalFileContents& local_files = {});
 
 }  // namespace cc::run_deploy_apply

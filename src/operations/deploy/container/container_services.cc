@@ -44,7 +44,7 @@ std::vector<std::string> container_secret_names(const Topology& topology) {
 }
 
 ContainerNodeSettings container_node_settings(const AppSpec& app, const std::string& host,
-                                              const LocalFiles& local_files) {
+                                              const LocalFileContents& local_files) {
   ContainerNodeSettings out;
   if (host.empty()) {
     out.settings = app.settings;
@@ -58,7 +58,7 @@ ContainerNodeSettings container_node_settings(const AppSpec& app, const std::str
   return out;
 }
 
-std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFiles& local_files) {
+std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files) {
   std::vector<NodeFile> files = container_node_settings(app, "", local_files).files;
   for (const std::string& host : app.hosts) {
     ContainerNodeSettings host_settings = container_node_settings(app, host, local_files);

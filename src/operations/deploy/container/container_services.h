@@ -36,9 +36,9 @@ struct ContainerNodeSettings {
 };
 // What the topology sets for one host, or with an empty `host` for all nodes.
 ContainerNodeSettings container_node_settings(const AppSpec& app, const std::string& host,
-                                              const LocalFiles& local_files = {});
+                                              const LocalFileContents& local_files = {});
 // The files of all nodes.
-std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFiles& local_files = {});
+std::vector<NodeFile> container_node_files(const AppSpec& app, const LocalFileContents& local_files = {});
 
 // The certificate of all services in the container, which is also the trusted CA. Its key is in the same folder, with
 // the suffix ".key".

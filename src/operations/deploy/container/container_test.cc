@@ -106,7 +106,7 @@ TEST(Container, MountsSecretsAndLocalFilesOfTheNodes) {
   EXPECT_EQ(get_file(files, "node-files/sso.client_secret").content, "writtenInTheTopology\n");
   EXPECT_EQ(get_file(files, "node-files/app2-notifications.mail.password").content, "readFromAFile");
   for (const RenderedFile& file : files)
-    EXPECT_EQ(file.secret, file.content.contains("writtenInTheTopology") || file.content.contains("readFromAFile"));
+    EXPECT_EQ(file.is_secret, file.content.contains("writtenInTheTopology") || file.content.contains("readFromAFile"));
   const std::string compose = get_file(files, "compose.yaml").content;
   EXPECT_THAT(compose, HasSubstr("CONFIG_CENTER_SSO_CLIENT_SECRET_FILE: \"/run/secrets/sso.client_secret\"\n"));
   EXPECT_THAT(compose, HasSubstr("CONFIG_CENTER_SSO_CA_FILE: \"/etc/ssl/sso.pem\"\n"));

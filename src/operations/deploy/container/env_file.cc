@@ -31,12 +31,12 @@ std::uint64_t cache_memory_limit_mb(std::string_view max_memory) {
 // That of the newest release of Debian that the requirements allow. Unlike hosts, images have no version of their own.
 std::string_view select_postgresql_version(const Topology& topology) {
   const auto& dependencies = topology.requirements.software.dependencies;
-  const auto required = std::ranges::find(dependencies, "postgresql", &Requirements::Dependency::name);
+  const auto required = std::ranges::find(dependencies, "postgresql", &HostRequirements::Dependency::name);
   for (const DebianRelease& release : std::views::reverse(kDebianReleases)) {
-    if (required == dependencies.end() || required->version.overlaps_series(release.postgresql))
-      return release.postgresql;
+    if (required == dependencies.end() || required->version.overlaps_series(release.postgresql_version))
+      return release.postgresql_version;
   }
-  return kDebianReleases.back().postgresql;
+  return kDebianReleases.back().postgresql_version;
 }
 
 std::string to_explicit_path(std::string directory) {

@@ -108,7 +108,7 @@ std::string render_starter_config() {
       "    #     send_resolved: true\n"
       "    # pagerduty_configs:\n"
       "    #   - routing_key_file: /etc/prometheus/pagerduty_key\n",
-      fmt::arg("grouping", kGrouping), fmt::arg("nobody", kNullReceiver), fmt::arg("test", kTestAlert),
+      fmt::arg("grouping", kGrouping), fmt::arg("nobody", kNullReceiver), fmt::arg("test", kTestAlertName),
       fmt::arg("inhibitions", kInhibitRules));
 }
 
@@ -199,7 +199,7 @@ Route watchdog_route(const MonitoringSpec& monitoring) {
 Route test_route(const MonitoringSpec& monitoring) {
   Route route{.receiver = std::string(kNullReceiver),
               .group_by = {"alertname", "receiver", "test"},
-              .matchers = {fmt::format("alertname=\"{}\"", kTestAlert)},
+              .matchers = {fmt::format("alertname=\"{}\"", kTestAlertName)},
               .group_wait = "0s",
               .group_interval = "1m"};
   route.routes.reserve(monitoring.receivers.size());
@@ -248,7 +248,7 @@ RenderedFiles render_alertmanager_files(const Topology& topology, const Host& ho
                // A single instance: it does not look for cluster peers.
                fmt::format("ARGS=\"--web.listen-address={} --cluster.listen-address={}\"\n",
                            listen_address(host, topology.alertmanager->port), web_config_flag(topology, kBasicAuthWebConfigPath))},
-          network_online_drop_in("prometheus-alertmanager")};
+          render_network_online_drop_in("prometheus-alertmanager")};
 }
 
 }  // namespace cc::run_deploy_apply

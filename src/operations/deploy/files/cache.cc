@@ -103,10 +103,10 @@ Step cache_tls_step(const Topology& topology, const DeploymentRun& run, const st
                                  {"lines", std::string(lines)}, {"kept", std::string(kDeployStateDir)}, {"run", run.state_dir()}};
   return {.host = host,
           .name = tls ? LocalizedMessage(errors::StepWithTls{.file = file}) : LocalizedMessage(errors::StepWithoutTls{.file = file}),
-          .check = make_host_script("cache", "check_cache_tls", variables),
-          .action = make_host_script("cache", "change_cache_tls", variables),
-          .undo = make_host_script("cache", "restore_cache_tls", variables),
-          .after_undo = make_host_script("cache", "start_cache_as_before", variables)};
+          .check_script = make_host_script("cache", "check_cache_tls", variables),
+          .apply_script = make_host_script("cache", "change_cache_tls", variables),
+          .undo_script = make_host_script("cache", "restore_cache_tls", variables),
+          .post_undo_script = make_host_script("cache", "start_cache_as_before", variables)};
 }
 
 }  // namespace
@@ -160,9 +160,9 @@ Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& se
                                      ShellVariables{{"unit", std::string(unit)}, {"file", std::string(file)}};
     stage.steps.push_back({.host = host,
                            .name = errors::StepCurrentPrimary{.file = file},
-                           .check = make_host_script("cache_roles", "check_first_role", variables),
-                           .action = make_host_script("cache_roles", "set_first_role", variables),
-                           .undo = ""});
+                           .check_script = make_host_script("cache_roles", "check_first_role", variables),
+                           .apply_script = make_host_script("cache_roles", "set_first_role", variables),
+                           .undo_script = ""});
   };
   for (const std::string& host : server_hosts(*topology.cache))
     add(host, kCacheUnit, kRedisConfigPath);
@@ -180,9 +180,9 @@ Stage make_cache_priority_stage(const Topology& topology, const Secrets& secrets
         ShellVariables{{"unit", std::string(kCacheUnit)}, {"file", std::string(kRedisConfigPath)}};
     stage.steps.push_back({.host = host,
                            .name = errors::StepCachePriority{},
-                           .check = make_host_script("cache_roles", "check_priority", variables),
-                           .action = make_host_script("cache_roles", "set_priority", variables),
-                           .undo = ""});
+                           .check_script = make_host_script("cache_roles", "check_priority", variables),
+                           .apply_script = make_host_script("cache_roles", "set_priority", variables),
+                           .undo_script = ""});
   }
   return stage;
 }
@@ -200,14 +200,14 @@ Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, 
   for (const std::string& host : server_hosts(cache)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepCacheMemory{},
-                           .check = make_host_script("cache", "check_memory_limit", variables),
-                           .action = make_host_script("cache", "raise_memory_limit", variables),
-                           .undo = make_host_script("cache", "restore_memory_limit", variables)});
+                           .check_script = make_host_script("cache", "check_memory_limit", variables),
+                           .apply_script = make_host_script("cache", "raise_memory_limit", variables),
+                           .undo_script = make_host_script("cache", "restore_memory_limit", variables)});
     stage.steps.push_back({.host = host,
                            .name = errors::StepCacheReplicas{},
-                           .check = make_host_script("cache", "check_required_replicas", variables),
-                           .action = make_host_script("cache", "change_required_replicas", variables),
-                           .undo = make_host_script("cache", "restore_required_replicas", variables)});
+                           .check_script = make_host_script("cache", "check_required_replicas", variables),
+                           .apply_script = make_host_script("cache", "change_required_replicas", variables),
+                           .undo_script = make_host_script("cache", "restore_required_replicas", variables)});
   }
   return stage;
 }
@@ -234,9 +234,9 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
                      .content = render_redis_config(topology, secrets, host),
                      .mode = 0640,
                      .owner = "redis",
-                     .secret = true,
+                     .is_secret = true,
                      .create_only = !cache.sentinels.empty()});
-    files.push_back(network_online_drop_in("redis-server"));
+    files.push_back(render_network_online_drop_in("redis-server"));
   }
   if (is_host_listed(host.name, cache.sentinels)) {
     add_certificate(kSentinelCertificate);
@@ -244,9 +244,9 @@ RenderedFiles render_cache_files(const Topology& topology, const Secrets& secret
                      .content = render_sentinel_config(topology, secrets, host),
                      .mode = 0640,
                      .owner = "redis",
-                     .secret = true,
+                     .is_secret = true,
                      .create_only = true});
-    files.push_back(network_online_drop_in("redis-sentinel"));
+    files.push_back(render_network_online_drop_in("redis-sentinel"));
   }
   return files;
 }

@@ -43,7 +43,7 @@ TEST(CacheMemory, IsRaisedInRunningServersWithSentinels) {
   Topology topology = make_full_topology();
   const auto check = [&](const std::string& memory) {
     topology.cache->max_memory = memory;
-    return make_cache_limits_stage(topology, make_test_secrets(), {}).steps.at(0).check;
+    return make_cache_limits_stage(topology, make_test_secrets(), {}).steps.at(0).check_script;
   };
   EXPECT_THAT(check("600mb"), HasSubstr("\nlimit='629145600'\n"));
   EXPECT_THAT(check("2G"), HasSubstr("\nlimit='2000000000'\n"));
@@ -95,9 +95,9 @@ TEST(CacheFiles, LetSentinelsResolveNamesIfThereAreAny) {
 
 TEST(CacheFiles, AreNotReadableForOtherUsers) {
   for (const RenderedFile& file : cache_files_on(make_full_topology(), "cache1")) {
-    EXPECT_EQ(file.secret, file.content.contains(make_test_secrets().cache_password) || file.content.contains("keyOfTests"))
+    EXPECT_EQ(file.is_secret, file.content.contains(make_test_secrets().cache_password) || file.content.contains("keyOfTests"))
         << file.path;
-    if (!file.secret) continue;
+    if (!file.is_secret) continue;
     EXPECT_EQ(file.mode & 0037, 0U) << file.path;
     EXPECT_EQ(file.owner, "redis") << file.path;
   }

@@ -30,28 +30,28 @@ Result<std::optional<std::string>> read_optional_file(const Path& file) {
 Result<CertificateAndKey> read_key_pair(const Path& directory, const std::string& name) {
   TRY(auto certificate, read_optional_file(directory / (name + ".pem")));
   TRY(auto key, read_optional_file(directory / (name + ".key")));
-  return CertificateAndKey{.certificate = std::move(certificate).value_or(""), .key = std::move(key).value_or("")};
+  return CertificateAndKey{.certificate_pem = std::move(certificate).value_or(""), .key_pem = std::move(key).value_or("")};
 }
 
 // Writes the key first. A certificate without a key is created again the next time.
 Result<> write_key_pair(const Path& directory, const std::string& name, const CertificateAndKey& pair) {
-  TRYV(write_file(directory / (name + ".key"), pair.key, 0600));
-  return write_file(directory / (name + ".pem"), pair.certificate, 0600);
+  TRYV(write_file(directory / (name + ".key"), pair.key_pem, 0600));
+  return write_file(directory / (name + ".pem"), pair.certificate_pem, 0600);
 }
 
 Result<CertificateAndKey> ensure_ca(const Path& directory, const std::string& installation, Timestamp now) {
   TRYV(make_directories(directory, 0700));
   TRY(CertificateAndKey authority, read_key_pair(directory, "ca"));
-  if (!authority.certificate.empty()) {
-    const auto info = parse_certificate(authority.certificate);
+  if (!authority.certificate_pem.empty()) {
+    const auto info = parse_certificate(authority.certificate_pem);
     if (!info) return fail(Error(info.error()).with_context((directory / "ca.pem").string()));
-    const bool is_self_signed = is_signed_by(authority, authority.certificate);
+    const bool is_self_signed = is_signed_by(authority, authority.certificate_pem);
     if (!is_self_signed || info->not_after > now + kCaRenewBefore) return authority;
-  } else if (!authority.key.empty()) {
+  } else if (!authority.key_pem.empty()) {
     return fail(errors::AuthorityCertificateMissing{.file = (directory / "ca.key").string()});
   }
   TRY(authority,
-      make_certificate_authority(fmt::format("config-center {}", installation), now, kCaValidity, authority.key));
+      make_certificate_authority(fmt::format("config-center {}", installation), now, kCaValidity, authority.key_pem));
   TRYV(write_key_pair(directory, "ca", authority));
   return authority;
 }
@@ -60,11 +60,11 @@ Result<CertificateAndKey> ensure_certificate(const Path& directory, const Certif
                                  const std::vector<std::string>& names, Timestamp now, std::string_view unit = "") {
   TRYV(make_directories(directory, 0700));
   TRY(CertificateAndKey pair, read_key_pair(directory, file));
-  const auto info = parse_certificate(pair.certificate);
+  const auto info = parse_certificate(pair.certificate_pem);
   if (info && info->alt_names == names && info->not_after > now + kCertificateValidity / 3 && info->not_before <= now &&
-      is_signed_by(pair, authority.certificate))
+      is_signed_by(pair, authority.certificate_pem))
     return pair;
-  if (authority.key.empty()) {
+  if (authority.key_pem.empty()) {
     return fail(errors::AuthorityKeyMissing{.name = names.front()});
   }
   TRY(pair, issue_certificate(authority, names, now, kCertificateValidity, unit));
@@ -91,9 +91,9 @@ std::vector<std::string> host_subject_alt_names(const Topology& topology, const 
 
 Result<CertificateAndKey> read_user_certificate(const TlsSpec& tls, const Path& base_dir) {
   CertificateAndKey pair;
-  TRY(pair.certificate, read_file(base_dir / tls.certificate_file));
-  TRY(pair.key, read_file(base_dir / tls.key_file));
-  if (const auto info = parse_certificate(pair.certificate); !info)
+  TRY(pair.certificate_pem, read_file(base_dir / tls.certificate_file));
+  TRY(pair.key_pem, read_file(base_dir / tls.key_file));
+  if (const auto info = parse_certificate(pair.certificate_pem); !info)
     return fail(Error(info.error()).with_context("security.tls.certificate_file"));
   return pair;
 }
@@ -101,7 +101,7 @@ Result<CertificateAndKey> read_user_certificate(const TlsSpec& tls, const Path& 
 // Each names only the raft.node_id of its node. That of an observer says so, and other nodes then never let it vote.
 Result<> ensure_raft_certificates(const Path& directory, const Topology& topology, Timestamp now, Certificates& certificates) {
   TRY(const CertificateAndKey authority, ensure_ca(directory, topology.name + " Raft", now));
-  certificates.raft_ca_certificate = authority.certificate;
+  certificates.raft_ca_certificate = authority.certificate_pem;
   for (const std::string& host : all_node_hosts(topology)) {
     const std::string node = std::to_string(node_id(topology, host));
     const bool is_voter = is_host_listed(host, topology.app.hosts);
@@ -118,12 +118,12 @@ Result<Certificates> ensure_certificates(const Path& directory, const Topology& 
   if (topology.security.node_certificates) TRYV(ensure_raft_certificates(directory / "raft", topology, now, certificates));
   if (!topology.security.tls.enabled) return certificates;
   TRY(const CertificateAndKey authority, ensure_ca(directory, topology.name, now));
-  certificates.ca_certificate = authority.certificate;
+  certificates.ca_certificate = authority.certificate_pem;
   for (const Host& host : topology.hosts) {
-    TRY(certificates.hosts[host.name], ensure_certificate(directory / "hosts", authority, host.name,
+    TRY(certificates.by_host[host.name], ensure_certificate(directory / "hosts", authority, host.name,
                                                host_subject_alt_names(host_topology(topology, host.name), host), now));
   }
-  for (const Topology& site : topologies_by_site(topology)) {
+  for (const Topology& site : split_topology_by_site(topology)) {
     const TlsSpec& tls = site.security.tls;
     if (tls.certificate_file.empty()) continue;
     TRY(certificates.user_provided[tls.certificate_file], read_user_certificate(tls, base_dir));
@@ -132,10 +132,10 @@ Result<Certificates> ensure_certificates(const Path& directory, const Topology& 
 }
 
 Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
-                                            const std::vector<std::string>& names, Timestamp now) {
+                                            const std::vector<std::string>& subject_alt_names, Timestamp now) {
   TRY(const CertificateAndKey authority, ensure_ca(directory, installation, now));
-  TRY(CertificateAndKey pair, ensure_certificate(directory, authority, "server", names, now));
-  return StandaloneCertificate{.ca_certificate = authority.certificate, .key_pair = std::move(pair)};
+  TRY(CertificateAndKey pair, ensure_certificate(directory, authority, "server", subject_alt_names, now));
+  return StandaloneCertificate{.ca_certificate = authority.certificate_pem, .key_pair = std::move(pair)};
 }
 
 }  // namespace cc::run_deploy_apply

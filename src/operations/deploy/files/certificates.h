@@ -17,7 +17,7 @@ struct Topology;
 
 struct Certificates {
   std::string ca_certificate;                   // PEM; trusted by all hosts
-  std::map<std::string, CertificateAndKey> hosts;    // by host name
+  std::map<std::string, CertificateAndKey> by_host;    // by host name
   std::map<std::string, CertificateAndKey> user_provided;  // the operator's own certificates, by their certificate_file
   // For SecuritySpec::node_certificates. The authority is another one, so that no certificate of a host names a node.
   std::string raft_ca_certificate = {};
@@ -36,6 +36,6 @@ struct StandaloneCertificate {
   CertificateAndKey key_pair;
 };
 Result<StandaloneCertificate> ensure_standalone_certificate(const Path& directory, const std::string& installation,
-                                            const std::vector<std::string>& names, Timestamp now);
+                                            const std::vector<std::string>& subject_alt_names, Timestamp now);
 
 }  // namespace cc::run_deploy_apply

@@ -22,7 +22,7 @@ struct InstallationCertificates : testing::Test {
   Certificates keep(Timestamp now = kFirstDay) {
     return ensure_certificates(directory.path() / "tls", topology, {}, now).value();
   }
-  static std::vector<std::string> names_in(const CertificateAndKey& pair) { return parse_certificate(pair.certificate)->alt_names; }
+  static std::vector<std::string> names_in(const CertificateAndKey& pair) { return parse_certificate(pair.certificate_pem)->alt_names; }
 
   TempDirectory directory;
   Topology topology = make_full_topology();
@@ -31,8 +31,8 @@ struct InstallationCertificates : testing::Test {
 TEST_F(InstallationCertificates, AreCreatedOnceAndReadableOnlyByTheOperator) {
   const Certificates first = keep(), again = keep(kFirstDay + days(30));
   EXPECT_EQ(first.ca_certificate, again.ca_certificate);
-  EXPECT_EQ(first.hosts.at("app1").key, again.hosts.at("app1").key);
-  EXPECT_EQ(first.hosts.size(), topology.hosts.size());
+  EXPECT_EQ(first.by_host.at("app1").key_pem, again.by_host.at("app1").key_pem);
+  EXPECT_EQ(first.by_host.size(), topology.hosts.size());
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory.path() / "tls")) {
     struct stat status{};
     ASSERT_EQ(::stat(entry.path().c_str(), &status), 0);
@@ -43,38 +43,38 @@ TEST_F(InstallationCertificates, AreCreatedOnceAndReadableOnlyByTheOperator) {
 TEST_F(InstallationCertificates, NameHostsAndForClientsTheInstallation) {
   topology.security.tls.names = {"config.example.org"};
   const Certificates all = keep();
-  EXPECT_THAT(names_in(all.hosts.at("app1")), ElementsAre("app1", "10.0.0.21", "localhost", "127.0.0.1", "::1"));
-  EXPECT_THAT(names_in(all.hosts.at("lb2")),
+  EXPECT_THAT(names_in(all.by_host.at("app1")), ElementsAre("app1", "10.0.0.21", "localhost", "127.0.0.1", "::1"));
+  EXPECT_THAT(names_in(all.by_host.at("lb2")),
               ElementsAre("lb2", "10.0.0.12", "10.0.0.10", "config.example.org", "localhost", "127.0.0.1", "::1"));
   topology.load_balancer.reset();
-  EXPECT_THAT(names_in(keep().hosts.at("app1")), Contains("config.example.org")) << "clients go to nodes now";
+  EXPECT_THAT(names_in(keep().by_host.at("app1")), Contains("config.example.org")) << "clients go to nodes now";
 }
 
 TEST_F(InstallationCertificates, AreRenewedWithAThirdOfTheirTimeLeft) {
   const Certificates first = keep();
-  EXPECT_EQ(keep(kFirstDay + days(250)).hosts.at("app1").certificate, first.hosts.at("app1").certificate);
+  EXPECT_EQ(keep(kFirstDay + days(250)).by_host.at("app1").certificate_pem, first.by_host.at("app1").certificate_pem);
   const Certificates renewed = keep(kFirstDay + days(270));
-  EXPECT_NE(renewed.hosts.at("app1").certificate, first.hosts.at("app1").certificate);
+  EXPECT_NE(renewed.by_host.at("app1").certificate_pem, first.by_host.at("app1").certificate_pem);
   EXPECT_EQ(renewed.ca_certificate, first.ca_certificate) << "clients need not be told of anything";
-  EXPECT_TRUE(is_signed_by(renewed.hosts.at("app1"), first.ca_certificate));
+  EXPECT_TRUE(is_signed_by(renewed.by_host.at("app1"), first.ca_certificate));
 }
 
 TEST_F(InstallationCertificates, RemainValidWhenTheAuthorityIsRenewedWithItsKey) {
   const Certificates first = keep(), later = keep(kFirstDay + days(3000));
   EXPECT_NE(later.ca_certificate, first.ca_certificate);
-  EXPECT_TRUE(is_signed_by(later.hosts.at("app1"), first.ca_certificate)) << "clients that have the old one go on";
+  EXPECT_TRUE(is_signed_by(later.by_host.at("app1"), first.ca_certificate)) << "clients that have the old one go on";
 }
 
 TEST_F(InstallationCertificates, CanBeIssuedByAnAuthorityOfTheOperator) {
   const CertificateAndKey own = make_certificate_authority("Example Inc", kFirstDay, days(100)).value();
   const Path tls = directory.path() / "tls";
   ASSERT_TRUE(make_directories(tls, 0700));
-  ASSERT_TRUE(write_file(tls / "ca.pem", own.certificate));
+  ASSERT_TRUE(write_file(tls / "ca.pem", own.certificate_pem));
   EXPECT_THAT(ensure_certificates(tls, topology, {}, kFirstDay).error().message, HasSubstr("ca.key"));
-  ASSERT_TRUE(write_file(tls / "ca.key", own.key));
-  EXPECT_TRUE(is_signed_by(keep().hosts.at("db1"), own.certificate));
+  ASSERT_TRUE(write_file(tls / "ca.key", own.key_pem));
+  EXPECT_TRUE(is_signed_by(keep().by_host.at("db1"), own.certificate_pem));
   ASSERT_TRUE(std::filesystem::remove(tls / "ca.key"));
-  EXPECT_TRUE(is_signed_by(keep().hosts.at("db1"), own.certificate)) << "nothing must be signed";
+  EXPECT_TRUE(is_signed_by(keep().by_host.at("db1"), own.certificate_pem)) << "nothing must be signed";
 }
 
 TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
@@ -89,7 +89,7 @@ TEST_F(InstallationCertificates, KeepKeysOutOfErrors) {
 
 TEST_F(InstallationCertificates, AreNotCreatedWithoutTls) {
   topology.security.tls.enabled = false;
-  EXPECT_TRUE(keep().hosts.empty());
+  EXPECT_TRUE(keep().by_host.empty());
   EXPECT_FALSE(std::filesystem::exists(directory.path() / "tls"));
 }
 

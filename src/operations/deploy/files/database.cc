@@ -146,14 +146,14 @@ std::string rewind_conninfo(const Topology& topology, const Host& replica) {
   return make_conninfo(topology, replica, kRewindRole) + " dbname=postgres";
 }
 
-std::string database_conninfo(const Topology& topology, const Host& reader) {
-  return fmt::format("{} dbname={}", make_conninfo(topology, reader, topology.database->username),
+std::string database_conninfo(const Topology& topology, const Host& client_host) {
+  return fmt::format("{} dbname={}", make_conninfo(topology, client_host, topology.database->username),
                      topology.database->database);
 }
 
-std::string database_hba_line(const DatabaseSpec& database, const Host& reader) {
+std::string database_hba_line(const DatabaseSpec& database, const Host& client_host) {
   return fmt::format(R"({} "{}" "{}" {} scram-sha-256)", uses_tls(database) ? "hostssl" : "host", database.database,
-                     database.username, hba_address(reader));
+                     database.username, hba_address(client_host));
 }
 
 std::string quote_postgres_setting(std::string_view value) {
@@ -210,7 +210,7 @@ RenderedFiles render_database_files(const Topology& topology, const Secrets& sec
                      .content = render_pgpass_file(topology, secrets),
                      .mode = 0600,
                      .owner = "postgres",
-                     .secret = true});
+                     .is_secret = true});
   }
   return files;
 }

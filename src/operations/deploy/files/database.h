@@ -44,8 +44,8 @@ std::string rewind_conninfo(const Topology& topology, const Host& replica);
 
 // The connection string with which another host reads the database on the primary as the nodes' user, and the line of
 // pg_hba.conf that allows it.
-std::string database_conninfo(const Topology& topology, const Host& reader);
-std::string database_hba_line(const DatabaseSpec& database, const Host& reader);
+std::string database_conninfo(const Topology& topology, const Host& client_host);
+std::string database_hba_line(const DatabaseSpec& database, const Host& client_host);
 
 // The variables that scripts/postgresql.sh needs, and $kept.
 ShellVariables database_shell_variables(const DatabaseSpec& database);

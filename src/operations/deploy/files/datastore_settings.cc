@@ -12,7 +12,7 @@
 namespace cc::deploy {
 namespace {
 
-std::string render_setting_comment(const ServerSetting& setting) {
+std::string render_setting_comment(const DatastoreSetting& setting) {
   if (setting.comment.empty()) return "";
   std::string text = "\n";
   for (const std::string_view line : split(setting.comment, '\n'))
@@ -20,8 +20,8 @@ std::string render_setting_comment(const ServerSetting& setting) {
   return text;
 }
 
-std::vector<ServerSetting> postgres_defaults(const PostgresOptions& options) {
-  std::vector<ServerSetting> settings{
+std::vector<DatastoreSetting> postgres_defaults(const PostgresOptions& options) {
+  std::vector<DatastoreSetting> settings{
       {"listen_addresses", options.listen_addresses, "pg_hba.conf contains the access rules."},
       {"port", fmt::to_string(options.port), ""},
       {"wal_level", "replica",
@@ -74,7 +74,7 @@ std::string quote_redis_path(std::string_view path) {
 
 std::string render_postgres_settings(const PostgresOptions& options) {
   std::string text;
-  for (const ServerSetting& setting : postgres_defaults(options)) {
+  for (const DatastoreSetting& setting : postgres_defaults(options)) {
     const auto is_override = [&](const auto& other) { return equals_ignore_case(other.first, setting.name); };
     if (std::ranges::any_of(options.overrides, is_override)) continue;
     text += fmt::format("{}{} = {}\n", render_setting_comment(setting), setting.name, quote_postgres_setting(setting.value));
@@ -104,7 +104,7 @@ std::string render_redis_password_settings(std::string_view password) {
        {"masterauth", std::string(password), ""}});
 }
 
-std::vector<ServerSetting> redis_data_settings(const CacheSpec& cache) {
+std::vector<DatastoreSetting> redis_data_settings(const CacheSpec& cache) {
   const bool required = writes_require_replica(cache.replicas.size());
   return {
       {"maxmemory", cache.max_memory,
@@ -121,9 +121,9 @@ std::vector<ServerSetting> redis_data_settings(const CacheSpec& cache) {
   };
 }
 
-std::string render_redis_settings(const std::vector<ServerSetting>& settings) {
+std::string render_redis_settings(const std::vector<DatastoreSetting>& settings) {
   std::string text;
-  for (const ServerSetting& setting : settings)
+  for (const DatastoreSetting& setting : settings)
     text += fmt::format("{}{} {}\n", render_setting_comment(setting), setting.name, setting.value);
   return text;
 }

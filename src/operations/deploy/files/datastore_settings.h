@@ -38,14 +38,14 @@ std::string render_redis_port_settings(Port port, const std::optional<TlsPaths>&
 
 std::string render_redis_password_settings(std::string_view password);
 
-struct ServerSetting {
+struct DatastoreSetting {
   std::string_view name;
   std::string value;
   std::string_view comment;  // comment in the file; empty: same as the previous setting
 };
 // Settings that are the same on the primary and the replicas, and that a running server accepts by CONFIG SET.
-std::vector<ServerSetting> redis_data_settings(const CacheSpec& cache);
-std::string render_redis_settings(const std::vector<ServerSetting>& settings);
+std::vector<DatastoreSetting> redis_data_settings(const CacheSpec& cache);
+std::string render_redis_settings(const std::vector<DatastoreSetting>& settings);
 
 struct SentinelOptions {
   std::string address;  // its own

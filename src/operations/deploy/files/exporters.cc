@@ -35,7 +35,7 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
   const auto add = [&](std::string_view unit, RenderedFile file) {
     file.path = fmt::format("/etc/default/{}", unit);
     files.push_back(std::move(file));
-    files.push_back(network_online_drop_in(unit));
+    files.push_back(render_network_online_drop_in(unit));
   };
   add("prometheus-node-exporter", {.content = exporters_header() + fmt::format("ARGS=\"--web.listen-address={}{}\"\n",
                                                                       listen_address(host, exporters.node_port),
@@ -60,7 +60,7 @@ RenderedFiles render_exporter_files(const Topology& topology, const Secrets& sec
                                             format_host_and_port(host.address, topology.cache->port), secrets.cache_password,
                                             listen_address(host, exporters.redis_port), redis_exporter_tls_flags(topology)),
          .mode = 0640,
-         .secret = true});
+         .is_secret = true});
   }
   return files;
 }

@@ -148,10 +148,10 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
                        .content = secrets.grafana_admin_password + "\n",
                        .mode = 0640,
                        .owner = "grafana",
-                       .secret = true},
+                       .is_secret = true},
                       {.path = "/etc/systemd/system/grafana-server.service.d/config-center-settings.conf",
                        .content = render_grafana_drop_in(topology, *topology.grafana, host)},
-                      network_online_drop_in("grafana-server")};
+                      render_network_online_drop_in("grafana-server")};
   for (TextFile& dashboard : render_dashboards(topology.monitoring))
     files.push_back(
         {.path = fmt::format("{}/{}", kGrafanaDashboardsDir, dashboard.name), .content = std::move(dashboard.content)});
@@ -166,7 +166,7 @@ RenderedFiles render_grafana_files(const Topology& topology, const Secrets& secr
                                              secrets.monitoring_password),
                      .mode = 0640,
                      .owner = "grafana",
-                     .secret = topology.security.tls.enabled});
+                     .is_secret = topology.security.tls.enabled});
   }
   return files;
 }

@@ -65,7 +65,7 @@ std::string render_fallback_line(const HaproxyConfig& config, const HaproxyServe
 std::string server_arguments(const HaproxyConfig& config, bool is_grpc) {
   std::string arguments;
   if (config.is_trusted_proxy && (is_grpc || !config.is_edge_proxy)) arguments += " send-proxy-v2";
-  if (!config.server_defaults.empty()) arguments += " " + config.server_defaults;
+  if (!config.default_server_arguments.empty()) arguments += " " + config.default_server_arguments;
   return arguments;
 }
 

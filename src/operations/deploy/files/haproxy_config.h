@@ -28,7 +28,7 @@ struct HaproxyConfig {
   std::string http_bind;    // address for plain HTTP; empty: none
   bool serves_http = true;  // false: plain HTTP gets a redirect, or an error that names https and `https_port`
   Port https_port = 443;
-  std::string server_defaults;  // arguments of every server, without those of health checks and of the PROXY protocol
+  std::string default_server_arguments;  // arguments of every server, without those of health checks and of the PROXY protocol
   std::vector<HaproxyServer> nodes;
   std::vector<HaproxyProtocol> protocols;
   // Whether the nodes trust this proxy. gRPC then gets the client's address by the PROXY protocol. So does HTTP, unless

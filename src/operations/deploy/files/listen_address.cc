@@ -26,7 +26,7 @@ std::string listen_address(const Host& host, Port port) {
   return format_host_and_port(is_ip_address(host.address) ? std::string_view(host.address) : std::string_view(), port);
 }
 
-RenderedFile network_online_drop_in(std::string_view unit) {
+RenderedFile render_network_online_drop_in(std::string_view unit) {
   return {.path = fmt::format("/etc/systemd/system/{}.service.d/config-center.conf", unit),
           .content = generated_file_header(fmt::format("Own settings: systemctl edit {}", unit)) +
                      "[Unit]\n"

@@ -19,6 +19,6 @@ std::string local_address(const Host& host);
 
 // Delays the start of a systemd service until the network addresses exist on which it listens. `unit` without
 // ".service".
-RenderedFile network_online_drop_in(std::string_view unit);
+RenderedFile render_network_online_drop_in(std::string_view unit);
 
 }  // namespace cc::run_deploy_apply

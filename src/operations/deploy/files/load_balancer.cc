@@ -49,7 +49,7 @@ HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
       .http_bind = bind(balancer.port, false, false),
       .serves_http = tls.serves_plain_http(),
       .https_port = balancer.tls_port,
-      .server_defaults = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
+      .default_server_arguments = tls.enabled ? fmt::format("ssl verify required ca-file {}", kInstalledCaFile) : "",
       .is_trusted_proxy = uses_proxy_protocol(topology),
       .fall_back_to_unready = !topology.app.site.empty()};
   // A certificate contains the name of its host besides the address.
@@ -65,7 +65,7 @@ HaproxyConfig make_haproxy_config(const Topology& topology, const Host& host) {
                                      .is_grpc = frontend.backend.is_grpc,
                                      .node_ports = std::vector<Port>(config.nodes.size(), frontend.backend.port)});
     }
-    config.protocols.back().binds.push_back(bind(frontend.port, frontend.tls, frontend.backend.is_grpc));
+    config.protocols.back().binds.push_back(bind(frontend.port, frontend.uses_tls, frontend.backend.is_grpc));
   }
   return config;
 }
@@ -131,12 +131,12 @@ frontend statistics
                                                 "# for HAProxy: EXTRAOPTS=\"-S /run/haproxy-master.sock -f "
                                                 "/etc/haproxy/conf.d\" in /etc/default/haproxy.")),
       fmt::arg("backend", kBalancerBackend), fmt::arg("first", topology.app.hosts.front()),
-      fmt::arg("socket", kBalancerSocket), fmt::arg("tls_options", tls ? haproxy_tls_options() : ""),
+      fmt::arg("socket", kBalancerSocketPath), fmt::arg("tls_options", tls ? haproxy_tls_options() : ""),
       fmt::arg("balancing", render_haproxy_sections(make_haproxy_config(topology, host))),
       fmt::arg("certificate", tls ? " { ssl_c_used } { ssl_c_verify 0 }" : ""),
       fmt::arg("stats_bind", statistics_bind(topology, host)), fmt::arg("alive", kAlivePath),
-      fmt::arg("metrics", kBalancerMetricsPath), fmt::arg("stats", kStatisticsPath), fmt::arg("name", topology.name),
-      fmt::arg("user", kStatisticsUser), fmt::arg("password", secrets.haproxy_stats_password),
+      fmt::arg("metrics", kBalancerMetricsPath), fmt::arg("stats", kBalancerStatsPath), fmt::arg("name", topology.name),
+      fmt::arg("user", kBalancerStatsUser), fmt::arg("password", secrets.haproxy_stats_password),
       fmt::arg("own_section", render_loopback_frontend(topology)));
 }
 
@@ -258,9 +258,9 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
   RenderedFiles files{
       {.path = "/etc/systemd/system/haproxy.service.d/config-center.conf", .content = render_haproxy_drop_in()}};
   if (topology.security.tls.enabled) {
-    const auto host_certificate = secrets.certificates.hosts.find(host.name);
+    const auto host_certificate = secrets.certificates.by_host.find(host.name);
     files.push_back(
-        render_combined_pem_file(host_certificate == secrets.certificates.hosts.end() ? CertificateAndKey{} : host_certificate->second, kHostCertificatePath));
+        render_combined_pem_file(host_certificate == secrets.certificates.by_host.end() ? CertificateAndKey{} : host_certificate->second, kHostCertificatePath));
     const auto user_certificate = secrets.certificates.user_provided.find(topology.security.tls.certificate_file);
     if (user_certificate != secrets.certificates.user_provided.end())
       files.push_back(render_combined_pem_file(user_certificate->second, kUserCertificatePath));
@@ -269,7 +269,7 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
                    .content = render_haproxy_cfg(topology, secrets, host),
                    .mode = 0640,
                    .owner = "haproxy",
-                   .secret = true,  // contains the password for the statistics
+                   .is_secret = true,  // contains the password for the statistics
                    .validate_command = "haproxy -c -f {}"});
   if (balancer->virtual_address.empty()) return files;
   files.push_back(
@@ -279,7 +279,7 @@ RenderedFiles render_load_balancer_files(const Topology& topology, const Secrets
   files.push_back({.path = "/etc/keepalived/keepalived.conf",
                    .content = render_keepalived_conf(topology, secrets, host),
                    .mode = 0600,
-                   .secret = true,
+                   .is_secret = true,
                    .validate_command = "keepalived -t -f {}"});
   return files;
 }

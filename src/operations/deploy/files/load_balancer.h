@@ -10,9 +10,9 @@
 namespace cc::deploy {
 
 inline constexpr std::string_view kBalancerBackend = "nodes";
-inline constexpr std::string_view kBalancerSocket =
+inline constexpr std::string_view kBalancerSocketPath =
     "/run/haproxy/admin.sock";  // HAProxy's runtime API, for root and haproxy
-inline constexpr std::string_view kStatisticsPath = "/stats", kStatisticsUser = "admin";  // on stats_port
+inline constexpr std::string_view kBalancerStatsPath = "/stats", kBalancerStatsUser = "admin";  // on stats_port
 inline constexpr std::string_view kBalancerMetricsPath = "/metrics";  // on the same port, without login
 
 // Whether load balancers send client addresses to the nodes with the PROXY protocol. The nodes must know the IP

@@ -110,7 +110,7 @@ TEST(LoadBalancer, ServesTheCertificateOfTheOperatorForItsName) {
   Topology topology = make_full_topology();
   topology.security.tls.certificate_file = "example.pem";
   Secrets secrets = make_test_secrets();
-  secrets.certificates.user_provided["example.pem"] = CertificateAndKey{.certificate = "(example.org)\n", .key = "(keyOfTests)\n"};
+  secrets.certificates.user_provided["example.pem"] = CertificateAndKey{.certificate_pem = "(example.org)\n", .key_pem = "(keyOfTests)\n"};
   const RenderedFiles files = render_load_balancer_files(topology, secrets, topology.host("lb1"));
   EXPECT_EQ(get_file(files, "/etc/haproxy/config-center/clients.pem").content, "(example.org)\n(keyOfTests)\n");
   EXPECT_THAT(get_file(files, kHaproxy).content, HasSubstr("host.pem crt /etc/haproxy/config-center/clients.pem"));
@@ -141,7 +141,7 @@ TEST(LoadBalancer, HidesPasswordsFromOtherUsersAndPlans) {
   for (const RenderedFile& file : balancer_files_on(make_full_topology(), "lb1")) {
     const bool has_secret = file.content.contains(make_test_secrets().haproxy_stats_password) ||
                          file.content.contains(make_test_secrets().vrrp_password) || file.content.contains("keyOfTests");
-    EXPECT_EQ(file.secret, has_secret) << file.path;
+    EXPECT_EQ(file.is_secret, has_secret) << file.path;
     if (has_secret) EXPECT_EQ(file.mode & 0007, 0u) << file.path;
   }
 }

@@ -189,8 +189,8 @@ TEST(MonitoringFiles, HidePasswordsFromOtherUsers) {
       for (const std::string& entry :
            {make_test_secrets().cache_password, make_test_secrets().grafana_admin_password, make_test_secrets().monitoring_password, std::string("keyOfTests")})
         secret |= file.content.contains(entry);
-      EXPECT_EQ(file.secret, secret) << file.path;
-      EXPECT_EQ(file.secret && (file.mode & 0037) != 0, false) << file.path;
+      EXPECT_EQ(file.is_secret, secret) << file.path;
+      EXPECT_EQ(file.is_secret && (file.mode & 0037) != 0, false) << file.path;
     }
   }
 }

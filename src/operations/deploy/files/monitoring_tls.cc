@@ -42,14 +42,14 @@ RenderedFiles render_monitoring_tls_files(const Topology& topology, const Secret
                                                      kMonitoringUser, deterministic_bcrypt_hash(secrets.monitoring_password))),
                      .mode = 0640,
                      .owner = "prometheus",
-                     .secret = true});
+                     .is_secret = true});
   }
   if (prometheus) {
     files.push_back({.path = std::string(kMonitoringPasswordPath),
                      .content = secrets.monitoring_password,
                      .mode = 0640,
                      .owner = "prometheus",
-                     .secret = true});
+                     .is_secret = true});
   }
   return files;
 }

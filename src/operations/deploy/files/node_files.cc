@@ -46,8 +46,8 @@ bool is_secret_setting(std::string_view name) {
   return std::ranges::find(kSecretSettings, name) != kSecretSettings.end();
 }
 
-Result<LocalFiles> read_local_files(const AppSpec& app, const Path& directory) {
-  LocalFiles files;
+Result<LocalFileContents> read_local_files(const AppSpec& app, const Path& directory) {
+  LocalFileContents files;
   for (const std::string& host : app.hosts) {
     for (const auto& [name, path] : configured_node_settings(app, host)) {
       if (!is_local_file_setting(name, path) || files.contains(path)) continue;
@@ -63,14 +63,14 @@ Result<LocalFiles> read_local_files(const AppSpec& app, const Path& directory) {
   return files;
 }
 
-NodeSettings host_file_settings(const NodeSettings& settings) {
+NodeSettings filter_absolute_path_settings(const NodeSettings& settings) {
   NodeSettings found;
   for (const auto& [name, value] : settings)
     if (is_file_setting(name, value) && value.starts_with('/')) found.emplace(name, value);
   return found;
 }
 
-std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFiles& local_files, std::string_view path_prefix) {
+std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files, std::string_view path_prefix) {
   std::vector<NodeFile> files;
   NodeSettings rewritten;
   for (const auto& [name, value] : settings) {

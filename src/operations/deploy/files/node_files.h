@@ -14,24 +14,24 @@
 namespace cc::deploy {
 
 using NodeSettings = std::map<std::string, std::string>;
-using LocalFiles = std::map<std::string, std::string>;  // contents, by their path in the topology
+using LocalFileContents = std::map<std::string, std::string>;  // contents, by their path in the topology
 
 // Whether the value is a secret. Such a setting can also be given as NAME_file.
 bool is_secret_setting(std::string_view name);
 
 // Reads the local files of all nodes. `directory`: that of the topology. invalid_argument, with the setting, if a file is
 // missing, empty or not text.
-Result<LocalFiles> read_local_files(const AppSpec& app, const Path& directory);
+Result<LocalFileContents> read_local_files(const AppSpec& app, const Path& directory);
 
 // The settings that name a file with an absolute path.
-NodeSettings host_file_settings(const NodeSettings& settings);
+NodeSettings filter_absolute_path_settings(const NodeSettings& settings);
 
 struct NodeFile {
   std::string name, content;
 };
 // Moves each secret and each local file of the settings into a file of its own, which only the node may read. The
 // settings then name it as `path_prefix` + NodeFile::name. A file that is not in `local_files` is empty.
-std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFiles& local_files, std::string_view path_prefix);
+std::vector<NodeFile> extract_setting_files(NodeSettings& settings, const LocalFileContents& local_files, std::string_view path_prefix);
 
 // Sets a setting, and removes the other form of a secret: its file if this is the value, and the reverse.
 void override_setting(NodeSettings& settings, const std::string& name, const std::string& value);

@@ -237,7 +237,7 @@ std::string render_node_settings(const NodeSettings& settings) {
   std::string text = generated_file_header(
       "Own settings go into components.app.settings of topology.yaml, those of one host into host_settings.\n"
       "# What there is: config-center node settings reference. What is in force: config-center node settings show " +
-      std::string(kServiceSettingsPath));
+      std::string(kNodeSettingsPath));
   for (const auto& [name, value] : settings) {
     if (!name.contains('.')) text += render_yaml_member("", name, name, value);
   }
@@ -269,7 +269,7 @@ std::chrono::seconds compute_stop_timeout(const NodeSettings& settings) {
 std::string render_writable_dir(const std::string& directory) {
   return fmt::format(
       "ExecStartPre=+/usr/bin/install -d -m 0700 -o {user} -g {user} {folder}\nReadWritePaths=-{folder}\n",
-      fmt::arg("user", kServiceUser), fmt::arg("folder", directory));
+      fmt::arg("user", kNodeUser), fmt::arg("folder", directory));
 }
 
 // systemd creates the default data folder.
@@ -358,9 +358,9 @@ SystemCallErrorNumber=EPERM
 [Install]
 WantedBy=multi-user.target
 )",
-             fmt::arg("name", topology.name), fmt::arg("folder", directory), fmt::arg("user", kServiceUser),
+             fmt::arg("name", topology.name), fmt::arg("folder", directory), fmt::arg("user", kNodeUser),
              fmt::arg("binary", kBinaryPath), fmt::arg("administrator", kAdministratorFile),
-             fmt::arg("settings_file", kServiceSettingsPath), fmt::arg("stop", compute_stop_timeout(settings).count()),
+             fmt::arg("settings_file", kNodeSettingsPath), fmt::arg("stop", compute_stop_timeout(settings).count()),
              fmt::arg("data_folder", render_data_dirs(settings)), fmt::arg("capabilities", render_capabilities(topology.app)));
 }
 
@@ -380,9 +380,9 @@ std::string redact_secrets(std::string text, const Topology& topology) {
 
 ShellVariables node_shell_variables() {
   return {{"binary", std::string(kBinaryPath)},
-          {"node_unit", std::string(kServiceUnit)},
-          {"node_user", std::string(kServiceUser)},
-          {"node_settings", std::string(kServiceSettingsPath)}};
+          {"node_unit", std::string(kNodeUnit)},
+          {"node_user", std::string(kNodeUser)},
+          {"node_settings", std::string(kNodeSettingsPath)}};
 }
 
 std::string leader_check_script(const AppSpec& app) {
@@ -417,9 +417,9 @@ std::string wait_for_other_voters_script(const Topology& topology, const std::st
 RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets, const Host& host) {
   if (!is_host_listed(host.name, topology.app.hosts)) return {};
   RenderedFiles files;
-  if (topology.security.tls.enabled) files = render_certificate_files(secrets, host, kNodeCertificate, kServiceUser);
+  if (topology.security.tls.enabled) files = render_certificate_files(secrets, host, kNodeCertificate, kNodeUser);
   if (const auto raft_certificate = secrets.certificates.raft_nodes.find(host.name); raft_certificate != secrets.certificates.raft_nodes.end()) {
-    std::ranges::move(render_certificate_files(raft_certificate->second, kRaftCertificate, kServiceUser), std::back_inserter(files));
+    std::ranges::move(render_certificate_files(raft_certificate->second, kRaftCertificate, kNodeUser), std::back_inserter(files));
     files.push_back(
         {.path = fmt::format("{}-ca.pem", kRaftCertificate), .content = secrets.certificates.raft_ca_certificate});
   }
@@ -428,21 +428,21 @@ RenderedFiles render_node_files(const Topology& topology, const Secrets& secrets
     files.push_back({.path = fmt::format("{}{}", kSecretsDirectory, file.name),
                      .content = std::move(file.content),
                      .mode = 0600,
-                     .owner = std::string(kServiceUser),
-                     .secret = true});
+                     .owner = std::string(kNodeUser),
+                     .is_secret = true});
   }
   if (topology.app.site.empty()) {
     files.push_back({.path = std::string(kAdministratorFile),
                      .content = fmt::format("CONFIG_CENTER_ADMIN_PASSWORD={}\n", secrets.admin_password),
                      .mode = 0600,
-                     .owner = std::string(kServiceUser),
-                     .secret = true});
+                     .owner = std::string(kNodeUser),
+                     .is_secret = true});
   }
   // After the secret files, because the validator reads them.
-  files.push_back({.path = std::string(kServiceSettingsPath),
+  files.push_back({.path = std::string(kNodeSettingsPath),
                    .content = render_node_settings(settings),
                    .mode = 0640,
-                   .owner = std::string(kServiceUser),
+                   .owner = std::string(kNodeUser),
                    .validate_command = fmt::format("{} node settings check {{}}", kBinaryPath)});
   files.push_back({.path = "/etc/systemd/system/config-center.service", .content = render_node_unit(topology, settings)});
   return files;

@@ -9,9 +9,9 @@
 
 namespace cc::deploy {
 
-inline constexpr std::string_view kServiceUnit = "config-center.service";
-inline constexpr std::string_view kServiceUser = "config-center";
-inline constexpr std::string_view kServiceSettingsPath = "/etc/config-center/config.yaml";
+inline constexpr std::string_view kNodeUnit = "config-center.service";
+inline constexpr std::string_view kNodeUser = "config-center";
+inline constexpr std::string_view kNodeSettingsPath = "/etc/config-center/config.yaml";
 inline constexpr std::string_view kInstallDir = "/opt/config-center";
 inline constexpr std::string_view kCurrentReleaseLink = "/opt/config-center/current";  // a link to a folder in releases/
 inline constexpr std::string_view kBinaryPath = "/opt/config-center/current/bin/config-center";

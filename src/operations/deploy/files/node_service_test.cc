@@ -96,7 +96,7 @@ TEST(NodeService, StoresSecretsInFilesReadableOnlyByTheNode) {
     for (const std::string& secret : {secrets.raft_secret, secrets.jwt_secret, secrets.encryption_key, secrets.database_password, secrets.cache_password,
                                       secrets.admin_password, std::string("credentialsOfTests"), std::string("keyOfTests")})
       has_secret |= file.content.contains(secret);
-    EXPECT_EQ(file.secret, has_secret) << file.path;
+    EXPECT_EQ(file.is_secret, has_secret) << file.path;
     if (!has_secret) continue;
     EXPECT_EQ(file.mode, 0600u) << file.path;
     EXPECT_EQ(file.owner, "config-center") << file.path;
@@ -124,7 +124,7 @@ TEST(NodeService, CopiesLocalFilesForTheNodeAlone) {
   const RenderedFile copy =
       get_file(render_node_files(topology, secrets, topology.host("app1")), "/etc/config-center/secrets/sso.client_secret");
   EXPECT_EQ(copy.content, "fromTheFile\n");
-  EXPECT_TRUE(copy.secret && copy.mode == 0600 && copy.owner == "config-center");
+  EXPECT_TRUE(copy.is_secret && copy.mode == 0600 && copy.owner == "config-center");
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  client_secret_file: " + copy.path + "\n"));
   EXPECT_THAT(settings_on(topology, "app1"), HasSubstr("  ca_file: /etc/ssl/sso.pem\n"));
 }

@@ -35,7 +35,7 @@ std::vector<ScrapeJob> list_scrape_jobs(const Topology& topology) {
   std::vector<ScrapeJob> jobs{{"config-center", all_node_hosts(topology), topology.app.metrics_port, metrics_path(topology.app)}};
   // HAProxy exports its own metrics.
   ScrapeJob balancers{"haproxy", {}, 0, std::string(kBalancerMetricsPath)};
-  for (const Topology& site : topologies_by_site(topology)) {
+  for (const Topology& site : split_topology_by_site(topology)) {
     if (const auto& balancer = site.load_balancer)
       balancers.hosts.insert(balancers.hosts.end(), balancer->hosts.begin(), balancer->hosts.end());
   }
@@ -67,7 +67,7 @@ std::string targets_path(const ScrapeJob& job) {
 std::string render_targets(const Topology& topology, const ScrapeJob& job) {
   std::string groups;
   for (const std::string& name : job.hosts) {
-    const Site* site = find_site(topology, name);
+    const Site* site = find_site_by_host(topology, name);
     const auto& balancer = site != nullptr ? site->load_balancer : topology.load_balancer;
     const std::string address =
         format_host_and_port(topology.host(name).address, job.port != 0 ? job.port : balancer->stats_port);
@@ -103,11 +103,11 @@ std::string render_alerting_section(const Topology& topology) {
 
 // --- custom settings of the topology ---
 
-std::string custom_targets_path(const MonitoringSpec::Target& target) {
+std::string custom_targets_path(const MonitoringSpec::ScrapeTarget& target) {
   return fmt::format("{}own-{}.json", kPrometheusTargetsDir, target.job);
 }
 
-std::string render_custom_targets(const MonitoringSpec::Target& target) {
+std::string render_custom_targets(const MonitoringSpec::ScrapeTarget& target) {
   boost::json::object labels;
   for (const auto& [name, value] : target.labels)
     labels[name] = value;
@@ -120,7 +120,7 @@ std::string render_custom_targets(const MonitoringSpec::Target& target) {
 // Always written, so that rules are removed when the topology no longer has them.
 std::string render_custom_rules(const MonitoringSpec& monitoring) {
   YAML::Node rules(YAML::NodeType::Sequence);
-  for (const MonitoringSpec::Rule& rule : monitoring.rules) {
+  for (const MonitoringSpec::AlertRule& rule : monitoring.rules) {
     YAML::Node node;
     node["alert"] = rule.name;
     node["expr"] = rule.expr;
@@ -169,7 +169,7 @@ std::string render_prometheus_config(const Topology& topology) {
       topology.monitoring.scrape_interval, topology.name, kPrometheusRulesDir, kPrometheusCustomDir, render_alerting_section(topology));
   for (const ScrapeJob& job : list_scrape_jobs(topology))
     text += render_scrape_job(job.name, job.path, targets_path(job), render_scrape_tls(topology, "    ", job.basic_auth));
-  for (const MonitoringSpec::Target& target : topology.monitoring.targets)
+  for (const MonitoringSpec::ScrapeTarget& target : topology.monitoring.targets)
     text += render_scrape_job(target.job, target.path, custom_targets_path(target));
   return text + render_scrape_job("custom", "", fmt::format("{}*.targets.json", kPrometheusCustomDir));
 }
@@ -271,7 +271,7 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
                      .content = std::move(rules.content),
                      .validate_command = "promtool check rules {}"});
   }
-  for (const MonitoringSpec::Target& target : topology.monitoring.targets)
+  for (const MonitoringSpec::ScrapeTarget& target : topology.monitoring.targets)
     files.push_back({.path = custom_targets_path(target), .content = render_custom_targets(target)});
   for (const ScrapeJob& job : list_scrape_jobs(topology))
     files.push_back({.path = targets_path(job), .content = render_targets(topology, job)});
@@ -281,7 +281,7 @@ RenderedFiles render_prometheus_files(const Topology& topology, const Host& host
                    .content = render_prometheus_config(topology),
                    .validate_command = "promtool check config {}"});
   files.push_back({.path = "/etc/default/prometheus", .content = render_prometheus_defaults(topology, host)});
-  files.push_back(network_online_drop_in("prometheus"));
+  files.push_back(render_network_online_drop_in("prometheus"));
   return files;
 }
 

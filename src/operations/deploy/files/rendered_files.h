@@ -15,7 +15,7 @@ struct RenderedFile {
   std::string content;
   unsigned mode = 0644;
   std::string owner = "root";  // user and group
-  bool secret = false;         // masked in plans
+  bool is_secret = false;         // masked in plans
   // Whether the program itself (Sentinel) or the operator (alert receivers) changes the file later. It is created if it
   // is missing, and never compared or overwritten.
   bool create_only = false;

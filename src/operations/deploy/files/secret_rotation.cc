@@ -32,7 +32,7 @@ Result<std::string> SecretRotation::read_secondary_secret() const {
 
 Result<Timestamp> SecretRotation::read_overlap_deadline() const {
   TRY(const std::string text, read_file(path_with_suffix(kUntilSuffix)));
-  auto deadline = parse_time(trim(text));
+  auto deadline = parse_timestamp(trim(text));
   if (!deadline) return fail(std::move(deadline).error().with_context(path_with_suffix(kUntilSuffix).string()));
   return deadline;
 }
@@ -53,7 +53,7 @@ Result<bool> SecretRotation::advance(Timestamp now, std::chrono::milliseconds ov
     return true;
   }
   if (overlap > std::chrono::milliseconds::zero()) {
-    if (current == Phase::switched) TRYV(write_file(path_with_suffix(kUntilSuffix), format_time(now + overlap) + "\n", 0600));
+    if (current == Phase::switched) TRYV(write_file(path_with_suffix(kUntilSuffix), format_timestamp(now + overlap) + "\n", 0600));
     TRY(const Timestamp deadline, read_overlap_deadline());
     if (now < deadline) return false;
   }

@@ -26,7 +26,7 @@ struct Secrets {
   // What the nodes accept besides `raft_secret` and `jwt_secret` during a rotation (secret_rotation.h); otherwise empty.
   std::string secondary_raft_secret = {}, secondary_jwt_secret = {};
   Certificates certificates = {};  // from ensure_certificates(), which needs the topology
-  LocalFiles local_files = {};     // the operator's own, from read_local_files()
+  LocalFileContents local_files = {};     // the operator's own, from read_local_files()
 };
 
 std::vector<std::string> secret_values(const Secrets& secrets);

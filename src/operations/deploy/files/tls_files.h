@@ -12,10 +12,10 @@ namespace cc::deploy {
 // PATH.pem and PATH.key.
 RenderedFiles render_certificate_files(const Secrets& secrets, const Host& host, std::string_view path,
                                 std::string_view owner);
-RenderedFiles render_certificate_files(const CertificateAndKey& pair, std::string_view path, std::string_view owner);
+RenderedFiles render_certificate_files(const CertificateAndKey& key_pair, std::string_view path, std::string_view owner);
 
 // In one file, as HAProxy requires.
-RenderedFile render_combined_pem_file(const CertificateAndKey& pair, std::string_view path);
+RenderedFile render_combined_pem_file(const CertificateAndKey& key_pair, std::string_view path);
 
 // The CA certificate, at kInstalledCaFile.
 RenderedFiles render_ca_files(const Topology& topology, const Secrets& secrets, const Host& host);

@@ -52,11 +52,11 @@ class LocalConnection final : public HostConnection {
   Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {
     return run_process({"sh", "-s"}, script, deadline);
   }
-  Result<> upload(const Path& from, const std::string& to, const Deadline& deadline) override {
-    return upload_via({"sh", "-c"}, from, to, deadline);
+  Result<> upload(const Path& local_path, const std::string& remote_path, const Deadline& deadline) override {
+    return upload_via({"sh", "-c"}, local_path, remote_path, deadline);
   }
-  Result<> download(const std::string& from, const Path& to, const Deadline& deadline) override {
-    return download_via({}, from, to, deadline);
+  Result<> download(const std::string& remote_path, const Path& local_path, const Deadline& deadline) override {
+    return download_via({}, remote_path, local_path, deadline);
   }
 };
 
@@ -74,12 +74,12 @@ class SshConnection final : public HostConnection {
   SshConnection(std::string name, std::vector<std::string> arguments)
       : name_(std::move(name)), arguments_(std::move(arguments)) {}
 
-  Result<> upload(const Path& from, const std::string& to, const Deadline& deadline) override {
-    return upload_via(arguments_, from, to, deadline);
+  Result<> upload(const Path& local_path, const std::string& remote_path, const Deadline& deadline) override {
+    return upload_via(arguments_, local_path, remote_path, deadline);
   }
 
-  Result<> download(const std::string& from, const Path& to, const Deadline& deadline) override {
-    return download_via(arguments_, from, to, deadline);
+  Result<> download(const std::string& remote_path, const Path& local_path, const Deadline& deadline) override {
+    return download_via(arguments_, remote_path, local_path, deadline);
   }
 
   Result<ProcessResult> run(std::string_view script, const Deadline& deadline) override {

@@ -21,9 +21,9 @@ class HostConnection {
   virtual Result<ProcessResult> run(std::string_view script, const Deadline& deadline) = 0;
   // Uploads a local file; a folder as a .tar of its content. The file appears only when it is complete. Other users of
   // the host cannot read it, since it can be a backup without encryption.
-  virtual Result<> upload(const Path& from, const std::string& to, const Deadline& deadline) = 0;
+  virtual Result<> upload(const Path& local_path, const std::string& remote_path, const Deadline& deadline) = 0;
   // Downloads a file with root's permissions. Only the local user can read the copy.
-  virtual Result<> download(const std::string& from, const Path& to, const Deadline& deadline) = 0;
+  virtual Result<> download(const std::string& remote_path, const Path& local_path, const Deadline& deadline) = 0;
 };
 
 // Uses the operator's ssh, with its configuration, agent and known host keys. Refuses a host whose key is unknown or

@@ -13,7 +13,7 @@
 namespace cc::deploy {
 
 // The name of a step or probe of a test.
-inline LocalizedMessage make_phrase(std::string_view name) {
+inline LocalizedMessage make_test_message(std::string_view name) {
   return {.reason = errors::Other::kReason, .values = {{"text", name}}};
 }
 
@@ -29,11 +29,11 @@ class FakeHost final : public HostConnection {
       full_script.replace(pos, kHasSystemd.size(), "-d /nonexistent");
     return run_process({"sh", "-s"}, full_script, deadline);
   }
-  Result<> upload(const Path& from, const std::string& to, const Deadline&) override {
-    return cc::copy_file(from, directory_ / to);
+  Result<> upload(const Path& local_path, const std::string& remote_path, const Deadline&) override {
+    return cc::copy_file(local_path, directory_ / remote_path);
   }
-  Result<> download(const std::string& from, const Path& to, const Deadline&) override {
-    return cc::copy_file(directory_ / from, to);
+  Result<> download(const std::string& remote_path, const Path& local_path, const Deadline&) override {
+    return cc::copy_file(directory_ / remote_path, local_path);
   }
 
  private:

@@ -42,8 +42,8 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
     const auto number = parse_uint(value, name);
     return number ? std::optional(*number) : std::nullopt;
   };
-  if (name == "cores") facts.cores = as_uint();
-  if (name == "threads") facts.threads = as_uint();
+  if (name == "cores") facts.core_count = as_uint();
+  if (name == "threads") facts.thread_count = as_uint();
   if (name == "mhz") {
     if (const auto mhz = parse_fact_number(value)) facts.cpu_ghz = *mhz / 1000;
   }
@@ -56,12 +56,12 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
   if (name == "version") facts.os_version = value;
   if (name == "architecture") facts.architecture = value;
   if (name == "package_architecture") facts.package_architecture = value;
-  if (name == "postgresql_cluster") facts.postgresql_clusters.insert(major_version(value));
+  if (name == "postgresql_cluster") facts.postgresql_cluster_versions.insert(major_version(value));
   if (name == "redis_runs") facts.is_redis_running = true;
   if (name == "package_lists") facts.has_package_lists = true;
-  if (name == "kernel") facts.kernel = value;
-  if (name == "libc") facts.libc = value;
-  if (name == "libstdcxx") facts.libstdcxx = value;
+  if (name == "kernel") facts.kernel_version = value;
+  if (name == "libc") facts.libc_version = value;
+  if (name == "libstdcxx") facts.libstdcxx_version = value;
   if (name == "open_files") facts.max_open_files = as_uint();
   if (name == "unresolved") facts.unresolved_hosts.emplace(value);
   if (name == "read_only") facts.read_only_dirs.emplace(value);
@@ -71,8 +71,8 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
     if (space != std::string_view::npos && number) facts.kernel_settings.emplace(value.substr(0, space), *number);
   }
   if (name == "systemd") facts.has_systemd = true;
-  if (name == "root") facts.has_root = true;
-  if (name == "installed") facts.is_installed = true;
+  if (name == "root") facts.has_root_access = true;
+  if (name == "installed") facts.is_config_center_installed = true;
   if (name == "port") {
     if (const auto port = as_uint(); port && *port <= 65535) facts.used_ports.insert(static_cast<Port>(*port));
   }
@@ -82,7 +82,7 @@ void apply_fact(HostFacts& facts, std::string_view name, std::string_view value)
     const auto space = value.find(' ');
     if (const auto ms = parse_fact_number(value.substr(std::min(space + 1, value.size())));
         space != std::string_view::npos && ms)
-      facts.latency_ms.emplace(value.substr(0, space), *ms);
+      facts.latency_ms_by_address.emplace(value.substr(0, space), *ms);
   }
 }
 
@@ -97,10 +97,10 @@ Result<HostFacts> run_facts_script(HostConnection& connection, std::string_view 
 
 }  // namespace
 
-Result<HostFacts> parse_host_facts(std::string_view lines) {
+Result<HostFacts> parse_host_facts(std::string_view script_output) {
   HostFacts facts;
   bool done = false;
-  for (const std::string_view line : split(lines, '\n')) {
+  for (const std::string_view line : split(script_output, '\n')) {
     const auto separator = line.find('=');
     if (separator == std::string_view::npos) continue;
     const std::string_view name = line.substr(0, separator), value = trim(line.substr(separator + 1));

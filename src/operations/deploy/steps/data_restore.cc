@@ -66,7 +66,7 @@ std::optional<RemoteBackup> parse_backup_info(std::string_view output, const std
   const auto revision = find_revision(info);
   const json::value* name = info.if_contains("name");
   if (!revision || name == nullptr || !name->is_string()) return std::nullopt;
-  return RemoteBackup{.host = host, .file = file, .name = std::string(name->get_string()), .revision = *revision};
+  return RemoteBackup{.host = host, .remote_path = file, .name = std::string(name->get_string()), .revision = *revision};
 }
 
 // Downloads to a new file, which appears only when it is complete.
@@ -75,7 +75,7 @@ Result<> download_backup(const HostPool& hosts, const RemoteBackup& backup, cons
   if (std::filesystem::exists(file, error)) return fail(errors::BackupFileExists{.file = file.string()});
   const Path temp_path = file.string() + ".unfinished";
   const auto connection = hosts.connect(hosts.topology.host(backup.host));
-  auto result = connection->download(backup.file, temp_path, {hosts.clock, hosts.clock.now() + kBackupTimeout});
+  auto result = connection->download(backup.remote_path, temp_path, {hosts.clock, hosts.clock.now() + kBackupTimeout});
   if (result) result = move_file(temp_path, file);
   if (!result) std::filesystem::remove(temp_path, error);
   return result;
@@ -95,9 +95,9 @@ Stage make_backup_stage(const Topology& topology, const DeploymentRun& run, cons
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepMakeBackup{},
-                           .check = make_host_script("backups", "check_backup_before_run", variables),
-                           .action = make_host_script("backups", "back_up_before_run", variables),
-                           .undo = "",
+                           .check_script = make_host_script("backups", "check_backup_before_run", variables),
+                           .apply_script = make_host_script("backups", "back_up_before_run", variables),
+                           .undo_script = "",
                            .timeout = kBackupTimeout});
   }
   return stage;
@@ -114,9 +114,9 @@ Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease&
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepDataCompatibility{.version = target.version},
-                           .check = make_host_script("backups", "check_downgrade", variables),
-                           .action = make_host_script("backups", "try_downgrade", variables),
-                           .undo = "",
+                           .check_script = make_host_script("backups", "check_downgrade", variables),
+                           .apply_script = make_host_script("backups", "try_downgrade", variables),
+                           .undo_script = "",
                            .timeout = kBackupTimeout});
   }
   return stage;
@@ -184,13 +184,13 @@ Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path&
     const auto removed = run_backup_script(hosts, host, make_host_script("backups", "delete_backup", variables));
     TRYV(fetched);
     TRYV(removed);
-    return FetchedBackup{.backup = *std::move(backup), .file = file};
+    return FetchedBackup{.backup = *std::move(backup), .local_path = file};
   }
   return fail(std::move(error));
 }
 
 Result<std::string> describe_changes_since(const HostPool& hosts, const RemoteBackup& backup) {
-  const std::string script = make_host_script("backups", "show_changes", backup_variables(hosts.topology, backup.file));
+  const std::string script = make_host_script("backups", "show_changes", backup_variables(hosts.topology, backup.remote_path));
   TRY(const ProcessResult result, run_backup_script(hosts, backup.host, script));
   if (result.succeeded()) return result.stdout_text;
   return fail(errors::ScriptFailedOnHost{.host = backup.host, .output = parse_script_output(result.stderr_text)});
@@ -218,38 +218,38 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
   out.before_configure.push_back({.name = "download the backup",
                         .steps = {{.host = backup.host,
                                    .name = errors::StepCopyBackup{.backup = backup.name},
-                                   .check = make_host_script("common", "check_marker", download),
-                                   .action = make_host_script("common", "set_marker", download),
-                                   .undo = "",
-                                   .download = Download{.remote_path = backup.file, .local_path = fetched},
+                                   .check_script = make_host_script("common", "check_marker", download),
+                                   .apply_script = make_host_script("common", "set_marker", download),
+                                   .undo_script = "",
+                                   .download = FileDownload{.remote_path = backup.remote_path, .local_path = fetched},
                                    .timeout = kBackupTimeout}}});
   Stage upload{.name = "upload the backup to all nodes"}, stop{.name = "stop"},
       compare{.name = "find the changes that will be lost"};
-  Stage restore{.name = std::string(kRestoreStage)};
+  Stage restore{.name = std::string(kRestoreStageName)};
   for (const std::string& host : topology.app.hosts) {
     upload.steps.push_back({.host = host,
                          .name = errors::StepCopyBackup{.backup = backup.name},
-                         .check = make_host_script("backups", "check_received", variables),
-                         .action = make_host_script("backups", "receive_backup", variables),
-                         .undo = make_host_script("backups", "delete_backup", variables),
-                         .upload = Upload{.local_path = fetched, .remote_path = uploaded},
+                         .check_script = make_host_script("backups", "check_received", variables),
+                         .apply_script = make_host_script("backups", "receive_backup", variables),
+                         .undo_script = make_host_script("backups", "delete_backup", variables),
+                         .upload = FileUpload{.local_path = fetched, .remote_path = uploaded},
                          .timeout = kBackupTimeout});
     stop.steps.push_back(
-        make_stop_step({.component = "app", .host = host, .unit = std::string(kServiceUnit), .readiness_script = ""}));
+        make_stop_step({.component = "app", .host = host, .unit = std::string(kNodeUnit), .readiness_script = ""}));
     compare.steps.push_back({.host = host,
                              .name = errors::StepChangesSinceBackup{},
-                             .check = make_host_script("backups", "check_changes_recorded", variables),
-                             .action = make_host_script("backups", "record_changes", variables),
-                             .undo = make_host_script("backups", "delete_recorded_changes", variables),
-                             .download = Download{.remote_path = changes, .local_path = work_dir / ("since-" + host + ".json")},
+                             .check_script = make_host_script("backups", "check_changes_recorded", variables),
+                             .apply_script = make_host_script("backups", "record_changes", variables),
+                             .undo_script = make_host_script("backups", "delete_recorded_changes", variables),
+                             .download = FileDownload{.remote_path = changes, .local_path = work_dir / ("since-" + host + ".json")},
                              .timeout = kBackupTimeout});
     restore.steps.push_back(
         {.host = host,
          .name = errors::StepRestoreBackup{.backup = backup.name},
-         .check = make_host_script("backups", "check_restored", variables),
-         .action = make_host_script("backups", "restore_data", variables),
-         .undo = make_host_script("backups", "undo_restore", variables),
-         .upload = backup.from_other_installation ? std::nullopt : std::optional(Upload{.local_path = since, .remote_path = uploaded}),
+         .check_script = make_host_script("backups", "check_restored", variables),
+         .apply_script = make_host_script("backups", "restore_data", variables),
+         .undo_script = make_host_script("backups", "undo_restore", variables),
+         .upload = backup.from_other_installation ? std::nullopt : std::optional(FileUpload{.local_path = since, .remote_path = uploaded}),
          .timeout = kBackupTimeout});
   }
   // All nodes restore the same backup. The report of the node with the highest revision is used, because that node has
@@ -279,15 +279,15 @@ Stage make_observer_reset_stage(const Topology& topology, const Site& site, std:
   const ShellVariables variables{{"kept", std::string(kDeployStateDir)},
                                  {"run", run.state_dir()},
                                  {"restore", std::to_string(restore_run)},
-                                 {"unit", std::string(kServiceUnit)},
+                                 {"unit", std::string(kNodeUnit)},
                                  {"data", topology.app.data_dir}};
   for (const std::string& host : site.observers) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepRestoredData{},
-                           .check = make_host_script("observer_data", "check_observer_data", variables),
-                           .action = make_host_script("observer_data", "set_observer_data_aside", variables),
-                           .undo = make_host_script("observer_data", "put_observer_data_back", variables),
-                           .after_undo = make_host_script("observer_data", "start_with_data_put_back", variables),
+                           .check_script = make_host_script("observer_data", "check_observer_data", variables),
+                           .apply_script = make_host_script("observer_data", "set_observer_data_aside", variables),
+                           .undo_script = make_host_script("observer_data", "put_observer_data_back", variables),
+                           .post_undo_script = make_host_script("observer_data", "start_with_data_put_back", variables),
                            .timeout = kBackupTimeout});
   }
   return stage;

@@ -24,7 +24,7 @@ Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease&
 // A backup on a node's host.
 struct RemoteBackup {
   std::string host;
-  std::string file;
+  std::string remote_path;
   std::string name;  // "20261128T031500Z-r1042"
   std::uint64_t revision = 0;
   bool from_other_installation = false;  // then its revisions do not continue those of this installation
@@ -40,7 +40,7 @@ Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std:
 // exists.
 struct FetchedBackup {
   RemoteBackup backup;
-  Path file;
+  Path local_path;
 };
 Result<FetchedBackup> create_and_fetch_backup(const HostPool& hosts, const Path& directory);
 
@@ -58,7 +58,7 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
                                 const DeploymentRun& run, const Path& work_dir);
 
 // The name of the stage in which the voters get the data of a backup.
-inline constexpr std::string_view kRestoreStage = "restore the data";
+inline constexpr std::string_view kRestoreStageName = "restore the data";
 
 // Stops the observers of the site that have data from before the run `restore_run`, and sets that data aside. So a site
 // that a restore has left out follows with the next deployment.

@@ -62,9 +62,9 @@ Step make_database_roles_step(const Topology& topology, const Secrets& secrets) 
                                    ShellVariables{{"checksum", sha256_hex(sql)}, {"host", topology.database->primary}};
   return {.host = topology.database->primary,
           .name = errors::StepDatabaseRoles{},
-          .check = make_host_script("database", "check_roles", variables),
-          .action = make_host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
-          .undo = ""};
+          .check_script = make_host_script("database", "check_roles", variables),
+          .apply_script = make_host_script("database", "create_roles", variables + ShellVariables{{"statements", sql}}),
+          .undo_script = ""};
 }
 
 Step make_replica_clone_step(const Topology& topology, const Host& replica) {
@@ -74,9 +74,9 @@ Step make_replica_clone_step(const Topology& topology, const Host& replica) {
                                                               {"slot", replication_slot_name(replica.name)}};
   return {.host = replica.name,
           .name = errors::StepDatabaseCopy{},
-          .check = make_host_script("database", "check_copy", variables),
-          .action = make_host_script("database", "copy_primary", variables),
-          .undo = "",
+          .check_script = make_host_script("database", "check_copy", variables),
+          .apply_script = make_host_script("database", "copy_primary", variables),
+          .undo_script = "",
           .timeout = std::chrono::hours(6)};
 }
 

@@ -14,15 +14,15 @@
 namespace cc::deploy {
 
 struct DeploymentRecord {
-  std::uint64_t number = 0;
+  std::uint64_t run_number = 0;
   std::string operation;  // "deploy"
   std::string user;
-  std::string release;
+  std::string release_name;
   // Identifies the release and topology of the installation after a successful run. Empty: both are unchanged.
   std::string fingerprint;
   Timestamp started_at{}, finished_at{};  // ended equals began while the operation runs, or if it was interrupted
-  std::string result;     // "begun", "good", "failed", "rolled back"
-  bool tls = false;       // clients use TLS since this operation
+  std::string outcome;     // "begun", "good", "failed", "rolled back"
+  bool tls_enabled = false;       // clients use TLS since this operation
   std::vector<StepResult> step_results;
 };
 
@@ -52,20 +52,20 @@ class DeploymentHistory {
 
   // Sorted, the newest last. Returns corruption with the name of the file.
   Result<std::vector<DeploymentRecord>> list() const;
-  Result<DeploymentRecord> get(std::uint64_t number) const;  // not_found lists the existing records
+  Result<DeploymentRecord> get(std::uint64_t run_number) const;  // not_found lists the existing records
   // The last successful record with another state than `excluded_fingerprint`. Returns not_found if there is none.
   Result<DeploymentRecord> last_successful(std::string_view excluded_fingerprint = {}) const;
-  std::uint64_t next_number() const;
+  std::uint64_t next_run_number() const;
   // The content of the latest record, which changes when an operation begins or ends. Empty if there is none.
-  std::string read_latest_raw() const;
+  std::string read_latest_record_text() const;
 
   Result<> save(const DeploymentRecord& record) const;
-  Result<> save_topology(std::uint64_t number, std::string_view text) const;
-  Path topology_path(std::uint64_t number) const;
+  Result<> save_topology(std::uint64_t run_number, std::string_view text) const;
+  Path topology_path(std::uint64_t run_number) const;
 
  private:
-  Path record_dir(std::uint64_t number) const;
-  std::vector<std::uint64_t> list_numbers() const;
+  Path record_dir(std::uint64_t run_number) const;
+  std::vector<std::uint64_t> list_run_numbers() const;
   Path directory_;
 };
 

@@ -13,11 +13,11 @@ using testing::HasSubstr;
 class DeploymentHistoryTest : public testing::Test {
  protected:
   void keep(std::uint64_t number, std::string state, std::string result = "good") {
-    DeploymentRecord record{.number = number, .operation = "deploy", .user = "me", .release = "r" + std::to_string(number)};
+    DeploymentRecord record{.run_number = number, .operation = "deploy", .user = "me", .release_name = "r" + std::to_string(number)};
     record.fingerprint = std::move(state);
-    record.result = std::move(result);
+    record.outcome = std::move(result);
     record.step_results = {
-        {.stage = "s", .host = "a", .step = "x", .state = StepResult::State::failed, .message = "no \"room\""}};
+        {.stage_name = "s", .host = "a", .step_name = "x", .state = StepResult::State::failed, .message = "no \"room\""}};
     ASSERT_TRUE(records.save(record));
   }
   TempDirectory directory;
@@ -25,23 +25,23 @@ class DeploymentHistoryTest : public testing::Test {
 };
 
 TEST_F(DeploymentHistoryTest, RoundTrip) {
-  EXPECT_EQ(records.next_number(), 1u);
+  EXPECT_EQ(records.next_run_number(), 1u);
   keep(1, "one");
   const DeploymentRecord record = records.get(1).value();
-  EXPECT_EQ(record.release, "r1");
+  EXPECT_EQ(record.release_name, "r1");
   ASSERT_EQ(record.step_results.size(), 1u);
   EXPECT_EQ(record.step_results[0].state, StepResult::State::failed);
   EXPECT_EQ(to_english(record.step_results[0].message), "no \"room\"");
-  EXPECT_EQ(records.next_number(), 2u);
+  EXPECT_EQ(records.next_run_number(), 2u);
 }
 
 TEST_F(DeploymentHistoryTest, ShowThatAnOperationHasBegunOrEnded) {
-  const std::string none = records.read_latest_raw();
+  const std::string none = records.read_latest_record_text();
   keep(1, "one", "begun");
-  const std::string begun = records.read_latest_raw();
+  const std::string begun = records.read_latest_record_text();
   EXPECT_NE(begun, none);
   keep(1, "one");
-  EXPECT_NE(records.read_latest_raw(), begun);
+  EXPECT_NE(records.read_latest_record_text(), begun);
 }
 
 // Deployments of these releases. "!" before a name: it has failed and was undone; "?": it was interrupted.
@@ -50,7 +50,7 @@ std::vector<DeploymentRecord> make_records(const std::vector<std::string>& relea
   for (const std::string& entry : releases) {
     const std::string result = entry.starts_with('!') ? "failed" : entry.starts_with('?') ? "begun" : "good";
     const std::string release = result == "good" ? entry : entry.substr(1);
-    records.push_back({.number = records.size() + 1, .release = release, .fingerprint = release, .result = result});
+    records.push_back({.run_number = records.size() + 1, .release_name = release, .fingerprint = release, .outcome = result});
   }
   return records;
 }
@@ -64,7 +64,7 @@ TEST(CheckSameMajorVersion, RefusesAnotherMajorVersionUntilTheInstallationIsDest
   const auto refused = check_same_major_version(records, "2.0.0");
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().reason, "deployment_across_major_versions");
-  records.push_back({.operation = "destroy", .result = "good"});
+  records.push_back({.operation = "destroy", .outcome = "good"});
   EXPECT_TRUE(check_same_major_version(records, "2.0.0"));
 }
 
@@ -84,9 +84,9 @@ TEST_F(DeploymentHistoryTest, RollBackToTheLastDifferentSuccessfulDeployment) {
   keep(3, "three");
   keep(4, "three");
   keep(5, "");  // an operation that only restarted services
-  EXPECT_EQ(records.last_successful()->number, 4u);
-  EXPECT_EQ(records.last_successful("three")->number, 1u);
-  EXPECT_EQ(records.last_successful("one")->number, 4u);
+  EXPECT_EQ(records.last_successful()->run_number, 4u);
+  EXPECT_EQ(records.last_successful("three")->run_number, 1u);
+  EXPECT_EQ(records.last_successful("one")->run_number, 4u);
 }
 
 TEST_F(DeploymentHistoryTest, ListExistingOnesIfOneIsMissing) {
@@ -98,15 +98,15 @@ TEST_F(DeploymentHistoryTest, ListExistingOnesIfOneIsMissing) {
 TEST(NodesOfARecord, KeepTheReleaseBeforeIfTheOperationWasUndoneOrDidNotStartThem) {
   const auto node = [](std::string host, StepResult::State state, int ms) {
     return StepResult{.host = std::move(host),
-                   .step = "service config-center.service",
+                   .step_name = "service config-center.service",
                    .state = state,
                    .elapsed = std::chrono::milliseconds(ms)};
   };
   using State = StepResult::State;
-  EXPECT_TRUE(has_started_nodes({.result = "good"}));
-  EXPECT_TRUE(has_started_nodes({.result = "begun"})) << "it was interrupted";
-  EXPECT_FALSE(has_started_nodes({.result = "failed"})) << "a host was unreachable";
-  DeploymentRecord record{.result = "failed", .step_results = {node("a", State::done, 5), node("b", State::failed, 5)}};
+  EXPECT_TRUE(has_started_nodes({.outcome = "good"}));
+  EXPECT_TRUE(has_started_nodes({.outcome = "begun"})) << "it was interrupted";
+  EXPECT_FALSE(has_started_nodes({.outcome = "failed"})) << "a host was unreachable";
+  DeploymentRecord record{.outcome = "failed", .step_results = {node("a", State::done, 5), node("b", State::failed, 5)}};
   EXPECT_TRUE(has_started_nodes(record));
   record.step_results.push_back(node("b", State::undone, 5));
   record.step_results.push_back(node("a", State::undone, 5));
@@ -117,12 +117,12 @@ TEST(NodesOfARecord, KeepTheReleaseBeforeIfTheOperationWasUndoneOrDidNotStartThe
 
 TEST(FailoverRecords, NameThePromotedHostUntilTheFailoverIsCompleted) {
   const auto record = [](std::string operation, std::string state, std::string result) {
-    return DeploymentRecord{.operation = std::move(operation), .fingerprint = std::move(state), .result = std::move(result)};
+    return DeploymentRecord{.operation = std::move(operation), .fingerprint = std::move(state), .outcome = std::move(result)};
   };
   DeploymentRecord failover = record("failover database", "two", "failed");
   std::vector<DeploymentRecord> records{record("deploy", "one", "good"), failover};
   EXPECT_EQ(find_unrecorded_primary(records), "") << "it failed before the promotion";
-  failover.step_results = {{.host = "db2", .step = "promote to primary of PostgreSQL", .state = StepResult::State::done}};
+  failover.step_results = {{.host = "db2", .step_name = "promote to primary of PostgreSQL", .state = StepResult::State::done}};
   records.back() = failover;
   records.push_back(record("failover database", "two", "failed"));  // the second attempt has nothing to promote
   records.push_back(record("restart", "", "good"));

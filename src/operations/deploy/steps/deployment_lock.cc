@@ -41,7 +41,7 @@ Result<std::string> run_lock_script(HostConnection& connection, const std::strin
 
 const Host& select_lock_host(const Topology& topology, std::string_view lost_host) {
   for (const Host& host : topology.hosts)
-    if (host.name != lost_host && find_site(topology, host.name) == nullptr) return host;
+    if (host.name != lost_host && find_site_by_host(topology, host.name) == nullptr) return host;
   return topology.hosts.front();
 }
 
@@ -55,7 +55,7 @@ ErrorValue describe_lock_holder(std::string_view holder) {
 }
 
 Result<DeploymentLock> DeploymentLock::acquire(HostConnection& connection, const std::string& operation, const Clock& clock) {
-  const std::string holder = fmt::format("{}, {}, since {}", operation, process_identity(), format_time(clock.wall_time()));
+  const std::string holder = fmt::format("{}, {}, since {}", operation, process_identity(), format_timestamp(clock.wall_time()));
   TRY(const std::string other_holder,
       run_lock_script(connection, make_host_script("lock", "take_lock", lock_variables(holder)), {clock, clock.now() + kLockTimeout}));
   if (other_holder.empty()) return DeploymentLock(connection, clock, holder);

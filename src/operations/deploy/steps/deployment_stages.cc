@@ -29,7 +29,7 @@ Stage configure_stage(const DesiredState& desired) {
       // The new release validates the file, because it will read it.
       if (const auto pos = file.validate_command.find(kCurrentReleaseLink); pos != std::string::npos)
         file.validate_command.replace(pos, kCurrentReleaseLink.size(), desired.release.install_dir());
-      stage.steps.push_back(make_file_step(host.name, file, desired.secrets, desired.run, desired.overwrite));
+      stage.steps.push_back(make_file_step(host.name, file, desired.secrets, desired.run, desired.overwrite_manual_changes));
     }
   }
   return stage;
@@ -37,7 +37,7 @@ Stage configure_stage(const DesiredState& desired) {
 
 // Stops services that no longer belong to their hosts: either the nodes or all others.
 Stage removed_services_stage(const DesiredState& desired, bool nodes) {
-  Stage stage{.name = nodes ? "nodes no longer" : std::string(kRemovedServicesStage)};
+  Stage stage{.name = nodes ? "nodes no longer" : std::string(kRemovedServicesStageName)};
   const std::vector<SystemdService> services = list_services(desired.topology, desired.secrets);
   for (const Host& host : desired.topology.hosts) {
     std::string units;
@@ -47,16 +47,16 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
                                    {"run", desired.run.state_dir()},
                                    {"own", units},
                                    {"nodes", to_yes_no(nodes)},
-                                   {"node_unit", std::string(kServiceUnit)},
+                                   {"node_unit", std::string(kNodeUnit)},
                                    {"data", desired.topology.app.data_dir}};
     stage.steps.push_back({.host = host.name,
                            .name = nodes ? LocalizedMessage(errors::StepRemovedNodes{}) : LocalizedMessage(errors::StepRemovedServices{}),
-                           .check = make_host_script("removed_services", "check_removed_services", variables),
-                           .action = nodes ? make_host_script("removed_services", "stop_removed_node", variables)
+                           .check_script = make_host_script("removed_services", "check_removed_services", variables),
+                           .apply_script = nodes ? make_host_script("removed_services", "stop_removed_node", variables)
                                            : make_host_script("removed_services", "stop_removed_services", variables),
-                           .undo = "",
+                           .undo_script = "",
                            // Not for a node: it has already left the cluster.
-                           .after_undo = nodes ? "" : make_host_script("removed_services", "start_removed_services", variables)});
+                           .post_undo_script = nodes ? "" : make_host_script("removed_services", "start_removed_services", variables)});
   }
   return stage;
 }
@@ -67,12 +67,12 @@ bool is_replica(const Topology& topology, const SystemdService& service) {
 }
 
 Step only_if_inactive(Step step, std::string_view unit) {
-  step.check = make_host_script("services", "skip_if_active", {{"unit", std::string(unit)}}) + step.check;
+  step.check_script = make_host_script("services", "skip_if_active", {{"unit", std::string(unit)}}) + step.check_script;
   return step;
 }
 
 Step only_if_active(Step step, std::string_view unit) {
-  step.check = make_host_script("services", "skip_if_inactive", {{"unit", std::string(unit)}}) + step.check;
+  step.check_script = make_host_script("services", "skip_if_inactive", {{"unit", std::string(unit)}}) + step.check_script;
   return step;
 }
 
@@ -94,19 +94,19 @@ Step deploy_service_step(const DesiredState& desired, const SystemdService& serv
   Step step = make_ensure_running_step(service, render_host_files(desired.topology, desired.secrets, desired.topology.host(service.host)),
                            node ? desired.release.name : "", desired.run);
   if (!node) return step;
-  step.action = release_activation_script(desired.release, desired.run) + step.action;
+  step.apply_script = release_activation_script(desired.release, desired.run) + step.apply_script;
   const std::vector<std::string>& voters = desired.topology.app.hosts;
   if (desired.wait_for_voters && voters.size() > 1 && is_host_listed(service.host, voters)) {
-    step.action = wait_for_other_voters_script(desired.topology, service.host) + step.action;
+    step.apply_script = wait_for_other_voters_script(desired.topology, service.host) + step.apply_script;
     step.timeout += std::chrono::minutes(1);
   }
-  step.undo += release_rollback_script(desired.run);
+  step.undo_script += release_rollback_script(desired.run);
   // The undo of a restore also restores the data of the previous release.
-  if (!desired.restore_from) step.after_undo = start_previous_or_new_script(step.after_undo, desired, service);
+  if (!desired.restore_from) step.post_undo_script = start_previous_or_new_script(step.post_undo_script, desired, service);
   // An added node votes. It must leave the cluster before it stops, because the others may have no majority without it.
   // A restore adds no nodes.
   if (!desired.restore_from && is_host_listed(service.host, desired.topology.app.joined_hosts))
-    step.after_undo = std::exchange(step.undo, "") + step.after_undo;
+    step.post_undo_script = std::exchange(step.undo_script, "") + step.post_undo_script;
   return step;
 }
 
@@ -136,11 +136,11 @@ Stages group_into_stages(const Topology& topology, const std::vector<SystemdServ
 // the other, each when the previous one is ready, without downtime.
 Stages start_and_roll_stages(const Topology& topology, Stage nodes) {
   Stage rolling{.name = nodes.name + ", one after the other",
-                .serial = true,
-                .run_last_if = leader_check_script(topology.app)};
+                .is_serial = true,
+                .run_last_condition = leader_check_script(topology.app)};
   for (Step& step : nodes.steps) {
-    rolling.steps.push_back(only_if_active(step, kServiceUnit));
-    step = only_if_inactive(std::move(step), kServiceUnit);
+    rolling.steps.push_back(only_if_active(step, kNodeUnit));
+    step = only_if_inactive(std::move(step), kNodeUnit);
   }
   return {std::move(nodes), std::move(rolling)};
 }
@@ -160,7 +160,7 @@ Stages membership_stages(const DesiredState& desired, const Site& site) {
 Step start_without_deploy_step(const DesiredState& desired, const SystemdService& service) {
   Step step = deploy_service_step(desired, service);
   if (service.component == "app") {
-    step.action += make_host_script("services", "doubt_new_fingerprint",
+    step.apply_script += make_host_script("services", "doubt_new_fingerprint",
                                {{"unit", service.unit}, {"kept", std::string(kDeployStateDir)}, {"run", desired.run.state_dir()}});
   }
   return step;
@@ -194,13 +194,13 @@ Stages make_restart_stages(const DesiredState& desired, const std::vector<System
     Step step = start_without_deploy_step(desired, service);
     const ShellVariables variables{{"marker", fmt::format("{}/restarted-{}", desired.run.state_dir(), service.unit)},
                                    {"phrase", std::string(errors::WillBeRestarted::kReason)}};
-    step.check = make_host_script("common", "check_marker", variables);
-    step.action += make_host_script("common", "set_marker", variables);
+    step.check_script = make_host_script("common", "check_marker", variables);
+    step.apply_script += make_host_script("common", "set_marker", variables);
     return step;
   });
   for (Stage& stage : stages) {
-    stage.serial = true;
-    if (stage.name == "app") stage.run_last_if = leader_check_script(desired.topology.app);
+    stage.is_serial = true;
+    if (stage.name == "app") stage.run_last_condition = leader_check_script(desired.topology.app);
   }
   return stages;
 }
@@ -218,7 +218,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
   const Topology& topology = desired.topology;
   Stages stages;
   Stages restore;  // run after the configuration and before the nodes start
-  if (desired.take_backup) stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backups));
+  if (desired.take_backup) stages.push_back(make_backup_stage(topology, desired.run, desired.retained_backup_runs));
   if (desired.restore_from) {
     RestoreStages parts = make_restore_stages(topology, *desired.restore_from, desired.release, desired.run, desired.work_dir);
     append_stages(stages, std::move(parts.before_configure));
@@ -252,7 +252,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
     } else if (nodes) {
       stages.push_back(make_join_stage(topology));
     }
-    const Site* site = find_site(topology, stage.steps.front().host);
+    const Site* site = find_site_by_host(topology, stage.steps.front().host);
     const bool observers = site != nullptr && stage.name == "app of " + site->name;
     if (observers) append_stages(stages, membership_stages(desired, *site));
     if (nodes || observers) {
@@ -261,7 +261,7 @@ Stages make_deployment_stages(const DesiredState& desired) {
     }
     stages.push_back(std::move(stage));
     if (primary)
-      stages.push_back({.name = std::string(kDatabaseRolesStage), .steps = {make_database_roles_step(topology, desired.secrets)}});
+      stages.push_back({.name = std::string(kDatabaseRolesStageName), .steps = {make_database_roles_step(topology, desired.secrets)}});
   }
   stages.push_back(make_leave_stage(topology));
   stages.push_back(removed_services_stage(desired, true));

@@ -19,9 +19,9 @@ struct DesiredState {
   const Secrets& secrets;
   ProgramRelease release;
   DeploymentRun run;
-  bool overwrite = false;                          // also files with manual changes
+  bool overwrite_manual_changes = false;                          // also files with manual changes
   bool take_backup = false;                             // back up the nodes' data first
-  std::vector<std::uint64_t> retained_backups = {};  // the runs whose backups must not be deleted
+  std::vector<std::uint64_t> retained_backup_runs = {};  // the runs whose backups must not be deleted
   // Restore the nodes' data from this backup before they start. `work_dir`: a temporary folder on the operator's machine
   // that must exist until the end.
   std::optional<RemoteBackup> restore_from = {};
@@ -32,7 +32,7 @@ struct DesiredState {
 
 // Names of stages: that which stops services that no longer belong to their hosts, and that after which the primary of
 // PostgreSQL can be used.
-inline constexpr std::string_view kRemovedServicesStage = "no longer", kDatabaseRolesStage = "database roles";
+inline constexpr std::string_view kRemovedServicesStageName = "no longer", kDatabaseRolesStageName = "database roles";
 
 // Installs packages and files, and starts the services in the order of their dependencies: the main site first,
 // then one site after the other.

@@ -119,7 +119,7 @@ TEST(BackupBeforeAnUpgrade, DeletesOldOnesUnlessARollbackNeedsThem) {
   }
   // runuser -u USER -- PROGRAM backup create FILE
   const std::string node = "install() { :; }\nrunuser() { echo \"$CONFIG_CENTER_BACKUP_ARCHIVE\" >\"$7\"; }\n";
-  const std::string action = make_backup_stage(topology, {.number = 6}, {2}).steps.front().action;
+  const std::string action = make_backup_stage(topology, {.number = 6}, {2}).steps.front().apply_script;
   const ProcessResult result = run_process({"bash", "-eu"}, node + action, Deadline()).value();
   ASSERT_TRUE(result.succeeded()) << result.stderr_text;
   for (int run = 1; run <= 5; ++run)
@@ -134,7 +134,7 @@ TEST(Stages, StartRemovedServicesAgainIfALaterStepFails) {
       make_deployment_stages({.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
   const auto again = [&](std::string_view name) {
     const auto stage = std::ranges::find(stages, name, &Stage::name);
-    return stage == stages.end() ? "there is no such stage" : stage->steps.front().after_undo;
+    return stage == stages.end() ? "there is no such stage" : stage->steps.front().post_undo_script;
   };
   EXPECT_THAT(again("no longer"), Calls("start_removed_services"));
   EXPECT_EQ(again("nodes no longer"), "") << "they have left the cluster";
@@ -148,12 +148,12 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
   const Stages stages =
       make_deployment_stages({.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
   const std::vector<Step>& joining = std::ranges::find(stages, "joining", &Stage::name)->steps;
-  EXPECT_THAT(joining.front().undo, testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
+  EXPECT_THAT(joining.front().undo_script, testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
   const std::vector<Step>& nodes = std::ranges::find(stages, "app", &Stage::name)->steps;
   ASSERT_EQ(nodes.size(), 3U);
-  EXPECT_THAT(nodes[0].undo, Calls("stop_if_it_was_inactive"));
-  EXPECT_EQ(nodes[1].undo, "") << "one of three nodes has no majority, and could remove no node";
-  EXPECT_THAT(nodes[1].after_undo, Calls("stop_if_it_was_inactive"));
+  EXPECT_THAT(nodes[0].undo_script, Calls("stop_if_it_was_inactive"));
+  EXPECT_EQ(nodes[1].undo_script, "") << "one of three nodes has no majority, and could remove no node";
+  EXPECT_THAT(nodes[1].post_undo_script, Calls("stop_if_it_was_inactive"));
 }
 
 TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
@@ -163,7 +163,7 @@ TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
       make_deployment_stages({.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}});
   const Step& step = std::ranges::find(stages, "app, one after the other", &Stage::name)->steps.front();
   const std::string script = wait_for_other_voters_script(topology, step.host);
-  EXPECT_THAT(step.action, testing::StartsWith(script));
+  EXPECT_THAT(step.apply_script, testing::StartsWith(script));
 
   // `cluster status` fails if its --voters contain the node `sick`.
   const auto with_sick = [&](const std::string& sick) {
@@ -173,9 +173,9 @@ TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {
   };
   const ProcessResult checked = with_sick("none"), unchecked = with_sick("1");
   EXPECT_TRUE(checked.succeeded());
-  EXPECT_EQ(to_english(parse_script_phrases(checked.stdout_text)), english_message(errors::OtherVotersInStep{}));
+  EXPECT_EQ(to_english(extract_script_messages(checked.stdout_text)), english_message(errors::OtherVotersInStep{}));
   EXPECT_TRUE(unchecked.succeeded()) << "the restart may repair it";
-  EXPECT_EQ(to_english(parse_script_phrases(unchecked.stdout_text)),
+  EXPECT_EQ(to_english(extract_script_messages(unchecked.stdout_text)),
             english_message(errors::OtherVotersNotChecked{.faults = "it is stalled"}));
   const ProcessResult refused = with_sick("2");
   EXPECT_FALSE(refused.succeeded());
@@ -227,7 +227,7 @@ TEST_F(FailedUpgrade, KeepsTheNewReleaseOnNodesThatThePreviousOneCannotStart) {
   ASSERT_TRUE(write_file(state_dir / "runs/7/was-active/config-center.service", "before"));
   ASSERT_TRUE(write_file(state_dir / "started/config-center.service", "after"));
 
-  const auto undone = run(node.after_undo);
+  const auto undone = run(node.post_undo_script);
   ASSERT_TRUE(undone) << undone.error().message;
   EXPECT_FALSE(undone->succeeded()) << "the operator must see it";
   EXPECT_THAT(undone->stderr_text, testing::HasSubstr("written by a newer version"));
@@ -242,7 +242,7 @@ TEST(Stages, RestoreDataBeforeTheNodesStartWithoutJoiningAGroup) {
   DesiredState desired{.topology = topology, .secrets = secrets, .release = installed_release("0.1.0-1"), .run = {}};
   EXPECT_LT(stage_index(stage_names(desired), "joining"), stage_index(stage_names(desired), "app"));
   desired.restore_from = RemoteBackup{
-      .host = "app1", .file = "/var/lib/config-center/before-deployments/1.ccbackup", .name = "x", .revision = 7};
+      .host = "app1", .remote_path = "/var/lib/config-center/before-deployments/1.ccbackup", .name = "x", .revision = 7};
   const auto names = stage_names(desired);
   EXPECT_LT(stage_index(names, "stop"), stage_index(names, "find the changes that will be lost"));
   EXPECT_LT(stage_index(names, "find the changes that will be lost"), stage_index(names, "configure"));

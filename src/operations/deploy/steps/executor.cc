@@ -29,9 +29,9 @@ struct StepRef {
 };
 
 StepResult make_step_result(const StepRef& planned, State state, ErrorValue message = "", milliseconds elapsed = {}) {
-  return {.stage = planned.stage->name,
+  return {.stage_name = planned.stage->name,
           .host = planned.step->host,
-          .step = planned.step->name,
+          .step_name = planned.step->name,
           .state = state,
           .message = std::move(message),
           .elapsed = elapsed};
@@ -41,7 +41,7 @@ StepResult make_step_result(const StepRef& planned, State state, ErrorValue mess
 std::string checks_script(const std::vector<StepRef>& steps, const std::string& marker) {
   std::string script;
   for (const StepRef& ref : steps)
-    script += make_host_script("steps", "report_check", {{"step_check", ref.step->check}, {"end_mark", marker}});
+    script += make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_mark", marker}});
   return script;
 }
 
@@ -124,8 +124,8 @@ class StageExecutor {
     std::vector<HostSteps> hosts = group_by_host(step_refs(stage));
     if (stage.has_host_local_checks)
       std::erase_if(hosts, [&](const HostSteps& host) { return is_up_to_date(stage, host.host, planned); });
-    if (stage.serial) {
-      if (!stage.run_last_if.empty()) move_matching_last(hosts, stage.run_last_if);
+    if (stage.is_serial) {
+      if (!stage.run_last_condition.empty()) move_matching_last(hosts, stage.run_last_condition);
       for (const HostSteps& host : hosts)
         run_host(host);
     } else {
@@ -136,9 +136,9 @@ class StageExecutor {
   }
 
   void undo() {
-    for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) { run_undo_script(host, ref, ref.step->undo, false); });
+    for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) { run_undo_script(host, ref, ref.step->undo_script, false); });
     for_each_executed_reversed([this](HostConnection& host, const StepRef& ref) {
-      run_undo_script(host, ref, ref.step->after_undo, !ref.step->undo.empty());
+      run_undo_script(host, ref, ref.step->post_undo_script, !ref.step->undo_script.empty());
     });
   }
 
@@ -149,7 +149,7 @@ class StageExecutor {
     const std::lock_guard lock(mutex_);
     return std::ranges::none_of(executed_, [&](const StepRef& ref) { return ref.step->host == host; }) &&
            std::ranges::none_of(planned, [&](const StepResult& outcome) {
-             return outcome.stage == stage.name && outcome.host == host && outcome.state != State::unchanged;
+             return outcome.stage_name == stage.name && outcome.host == host && outcome.state != State::unchanged;
            });
   }
 
@@ -172,7 +172,7 @@ class StageExecutor {
         for (const StepRef& planned : host.steps)
           function(*connection, planned);
       };
-      if (stage.serial) {
+      if (stage.is_serial) {
         std::ranges::for_each(hosts, run);
       } else {
         parallel_for_each(hosts, hosts_.concurrency, run);
@@ -224,10 +224,10 @@ class StageExecutor {
     const Deadline deadline(hosts_.clock, hosts_.clock.now() + step.timeout);
     if (step.upload) TRYV(connection.upload(step.upload->local_path, step.upload->remote_path, deadline));
     const std::string script =
-        make_host_script("steps", "run_action", {{"step_action", step.action}, {"step_check", step.check}});
+        make_host_script("steps", "run_action", {{"step_action", step.apply_script}, {"step_check", step.check_script}});
     TRY(const std::string output, run_script(connection, script, deadline));
     if (step.download) TRYV(connection.download(step.download->remote_path, step.download->local_path, deadline));
-    return parse_script_phrases(output);
+    return extract_script_messages(output);
   }
 
   // Returns its output.
@@ -319,7 +319,7 @@ Result<ExecutionResult> execute_stages(const HostPool& hosts, const Stages& stag
     if (outcome.state != State::manually_modified) continue;
     Error error = no_conflicts ? Error(errors::FilesChangedByHand{}) : no_conflicts.error();
     no_conflicts = fail(std::move(error).with_advice(
-        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = outcome.host, .cause = outcome.step}}));
+        errors::OnIndentedLine{.text = errors::ErrorOfHost{.host = outcome.host, .cause = outcome.step_name}}));
   }
   TRYV(no_conflicts);
   StageExecutor executor(hosts, should_stop, on_step);

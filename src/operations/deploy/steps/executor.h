@@ -24,8 +24,8 @@ struct StepResult {
     undone,
     undo_failed,  // undoing the step failed as well
   };
-  std::string stage, host;
-  ErrorValue step = "";
+  std::string stage_name, host;
+  ErrorValue step_name = "";
   State state = State::unchanged;
   ErrorValue message = "";  // the changes, the error, or what a successful action has said
   std::chrono::milliseconds elapsed{};

@@ -43,21 +43,21 @@ class ExecutorTest : public testing::Test {
   // Creates a file. Undo deletes it.
   static Step make(const std::string& host, const std::string& file) {
     return {.host = host,
-            .name = make_phrase(file),
-            .check = "[ -e " + file + " ] && exit 0\necho " + file + " is made; exit 1\n",
-            .action = "touch " + file + "\n",
-            .undo = "rm " + file + "\n"};
+            .name = make_test_message(file),
+            .check_script = "[ -e " + file + " ] && exit 0\necho " + file + " is made; exit 1\n",
+            .apply_script = "touch " + file + "\n",
+            .undo_script = "rm " + file + "\n"};
   }
   static Step parse_error(const std::string& host) {
     return {
-        .host = host, .name = make_phrase("broken"), .check = "exit 1", .action = "echo 'no room' >&2; exit 1\n", .undo = ""};
+        .host = host, .name = make_test_message("broken"), .check_script = "exit 1", .apply_script = "echo 'no room' >&2; exit 1\n", .undo_script = ""};
   }
 
   ExecutionResult carry(const Stages& stages, bool undo = true) {
     auto carried = execute_stages(
         hosts(), stages, undo, [this] { return stop; },
         [this](const StepResult& entry) {
-          reported.push_back(entry.host + " " + to_english(entry.step) + " " + std::string(to_string(entry.state)));
+          reported.push_back(entry.host + " " + to_english(entry.step_name) + " " + std::string(to_string(entry.state)));
         });
     EXPECT_TRUE(carried) << carried.error().message;
     return carried ? *std::move(carried) : ExecutionResult{.step_results = {}, .succeeded = false};
@@ -85,7 +85,7 @@ TEST_F(ExecutorTest, PlanNamesAllUnreachableHosts) {
 
 TEST_F(ExecutorTest, RepeatsLocalChecksOnlyOnHostsThatItHasChanged) {
   const auto counted = [](const std::string& host) {
-    return Step{.host = host, .name = make_phrase("counted"), .check = "printf x >>checks", .action = "", .undo = ""};
+    return Step{.host = host, .name = make_test_message("counted"), .check_script = "printf x >>checks", .apply_script = "", .undo_script = ""};
   };
   EXPECT_TRUE(carry({{.name = "first", .steps = {make("a", "one")}},
                      {.name = "second", .steps = {counted("a"), counted("b"), make("c", "two")}, .has_host_local_checks = true}})
@@ -97,7 +97,7 @@ TEST_F(ExecutorTest, RepeatsLocalChecksOnlyOnHostsThatItHasChanged) {
 
 TEST_F(ExecutorTest, ReportsAHostWithoutSystemdOnce) {
   const Step service{
-      .host = "a", .name = make_phrase("service x"), .check = "true", .action = "", .undo = "", .needs_systemd = true};
+      .host = "a", .name = make_test_message("service x"), .check_script = "true", .apply_script = "", .undo_script = "", .needs_systemd = true};
   const auto found = plan_stages(hosts(), {{.name = "services", .steps = {service, service}}});
   ASSERT_FALSE(found);
   EXPECT_EQ(found.error().message, english_message(errors::HostWithoutSystemd{.host = "a"}));
@@ -141,7 +141,7 @@ TEST_F(ExecutorTest, FailureStopsLaterStagesAndRollsBackInReverseOrder) {
 TEST_F(ExecutorTest, RollsBackARollingStageHostByHost) {
   const ExecutionResult carried = carry(
       {{.name = "one", .steps = {make("a", "x"), make("b", "x"), make("c", "x")}},
-       {.name = "rolling", .steps = {make("a", "y"), make("b", "y"), parse_error("c")}, .serial = true}});
+       {.name = "rolling", .steps = {make("a", "y"), make("b", "y"), parse_error("c")}, .is_serial = true}});
   EXPECT_FALSE(carried.succeeded);
   ASSERT_EQ(reported.size(), 17U);
   EXPECT_THAT(std::vector(reported.begin() + 12, reported.begin() + 14), ElementsAre("b y undone", "a y undone"));
@@ -159,14 +159,14 @@ TEST_F(ExecutorTest, KeepsCompletedStepsIfRequestedAndContinuesFromThere) {
 
 TEST_F(ExecutorTest, RestartsServicesAfterTheirFilesAreRestored) {
   Step service = make("a", "service");
-  service.after_undo = "[ ! -e file ] && touch runs-with-the-old-file\n";
+  service.post_undo_script = "[ ! -e file ] && touch runs-with-the-old-file\n";
   EXPECT_FALSE(carry({{.name = "one", .steps = {make("a", "file"), service, parse_error("a")}}}).succeeded);
   EXPECT_TRUE(has("a", "runs-with-the-old-file"));
 }
 
 TEST_F(ExecutorTest, ReportsAFailedRollback) {
   Step step = make("a", "x");
-  step.undo = "echo 'it is gone' >&2; exit 1\n";
+  step.undo_script = "echo 'it is gone' >&2; exit 1\n";
   const ExecutionResult carried = carry({{.name = "one", .steps = {step, parse_error("a")}}});
   EXPECT_EQ(carried.step_results.back().state, State::undo_failed);
   EXPECT_THAT(to_english(carried.step_results.back().message), HasSubstr("it is gone"));
@@ -174,7 +174,7 @@ TEST_F(ExecutorTest, ReportsAFailedRollback) {
 
 TEST_F(ExecutorTest, FailsIfAStepHasNoEffect) {
   Step step = make("a", "x");
-  step.action = "true\n";
+  step.apply_script = "true\n";
   const ExecutionResult carried = carry({{.name = "one", .steps = {step}}});
   EXPECT_FALSE(carried.succeeded);
   EXPECT_THAT(to_english(carried.step_results[0].message),
@@ -183,7 +183,7 @@ TEST_F(ExecutorTest, FailsIfAStepHasNoEffect) {
 
 TEST_F(ExecutorTest, StartsNothingIfAManualChangeWouldBeLost) {
   Step other_step = make("b", "theirs");
-  other_step.check = "exit 3\n";
+  other_step.check_script = "exit 3\n";
   const auto carried = execute_stages(
       hosts(), {{.name = "one", .steps = {make("a", "x"), other_step}}}, true, [] { return false; }, [](const StepResult&) {});
   ASSERT_FALSE(carried);
@@ -213,8 +213,8 @@ TEST_F(ExecutorTest, RunsHostByHostWithAGivenHostLast) {
   ASSERT_TRUE(write_file(host_dir("a") / "leads", ""));
   const Stages stages{{.name = "rolling",
                        .steps = {make("a", "x"), make("b", "x"), make("c", "x")},
-                       .serial = true,
-                       .run_last_if = "[ -e leads ]\n"}};
+                       .is_serial = true,
+                       .run_last_condition = "[ -e leads ]\n"}};
   EXPECT_TRUE(carry(stages).succeeded);
   EXPECT_THAT(reported, ElementsAre("b x begun", "b x done", "c x begun", "c x done", "a x begun", "a x done"));
 }
@@ -222,8 +222,8 @@ TEST_F(ExecutorTest, RunsHostByHostWithAGivenHostLast) {
 TEST_F(ExecutorTest, WritesFilesBeforeTheStepThatNeedsThem) {
   ASSERT_TRUE(write_file(directory.path() / "package", "bytes"));
   Step step = make("a", "installed");
-  step.upload = Upload{.local_path = directory.path() / "package", .remote_path = "package"};
-  step.action = "mv package installed\n";
+  step.upload = FileUpload{.local_path = directory.path() / "package", .remote_path = "package"};
+  step.apply_script = "mv package installed\n";
   EXPECT_TRUE(carry({{.name = "one", .steps = {step}}}).succeeded);
   EXPECT_EQ(read_file(host_dir("a") / "installed").value(), "bytes");
 }
@@ -231,11 +231,11 @@ TEST_F(ExecutorTest, WritesFilesBeforeTheStepThatNeedsThem) {
 TEST_F(ExecutorTest, CopiesFilesFromHostsToOthers) {
   const Path local_path = directory.path() / "fetched";
   Step make_it = make("a", "made");
-  make_it.action = "echo content >made\n";
-  make_it.download = Download{.remote_path = "made", .local_path = local_path};
+  make_it.apply_script = "echo content >made\n";
+  make_it.download = FileDownload{.remote_path = "made", .local_path = local_path};
   Step take_it = make("b", "taken");
-  take_it.action = "[ -e taken ]\n";
-  take_it.upload = Upload{.local_path = directory.path() / "changed", .remote_path = "taken"};
+  take_it.apply_script = "[ -e taken ]\n";
+  take_it.upload = FileUpload{.local_path = directory.path() / "changed", .remote_path = "taken"};
   const auto change = [&]() -> Result<> {
     TRY(const std::string text, read_file(local_path));
     return write_file(directory.path() / "changed", "changed " + text);

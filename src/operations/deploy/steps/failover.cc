@@ -21,18 +21,18 @@ Step fence_step(const Topology& target, const std::string& old_primary) {
       database_shell_variables(*target.database) + ShellVariables{{"successor", target.database->primary}};
   return {.host = old_primary,
           .name = errors::StepStopOldPrimary{},
-          .check = make_host_script("database", "check_fenced", variables),
-          .action = make_host_script("database", "fence", variables),
-          .undo = ""};
+          .check_script = make_host_script("database", "check_fenced", variables),
+          .apply_script = make_host_script("database", "fence", variables),
+          .undo_script = ""};
 }
 
 Step promote_step(const Topology& target) {
   const ShellVariables variables = database_shell_variables(*target.database);
   return {.host = target.database->primary,
           .name = errors::StepPromoteDatabase{},
-          .check = make_host_script("database", "check_promoted", variables),
-          .action = make_host_script("database", "promote", variables),
-          .undo = ""};
+          .check_script = make_host_script("database", "check_promoted", variables),
+          .apply_script = make_host_script("database", "promote", variables),
+          .undo_script = ""};
 }
 
 Stage no_replicas_stage(const DatabaseSpec& database) {
@@ -40,9 +40,9 @@ Stage no_replicas_stage(const DatabaseSpec& database) {
   for (const std::string& host : server_hosts(database)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepNoReplica{},
-                           .check = make_host_script("database_move", "check_no_replica", database_shell_variables(database)),
-                           .action = make_host_script("database_move", "refuse_replica", database_shell_variables(database)),
-                           .undo = ""});
+                           .check_script = make_host_script("database_move", "check_no_replica", database_shell_variables(database)),
+                           .apply_script = make_host_script("database_move", "refuse_replica", database_shell_variables(database)),
+                           .undo_script = ""});
   }
   return stage;
 }
@@ -53,9 +53,9 @@ Step read_only_step(const Topology& current, const Host& successor) {
                                                   {"access", database_hba_line(*current.database, successor)}};
   return {.host = current.database->primary,
           .name = errors::StepReadOnlyPrimary{},
-          .check = make_host_script("database_move", "check_read_only", variables),
-          .action = make_host_script("database_move", "make_read_only", variables),
-          .undo = make_host_script("database_move", "make_writable", variables)};
+          .check_script = make_host_script("database_move", "check_read_only", variables),
+          .apply_script = make_host_script("database_move", "make_read_only", variables),
+          .undo_script = make_host_script("database_move", "make_writable", variables)};
 }
 
 Step dump_step(const DesiredState& target, const Topology& current, const Host& successor) {
@@ -69,10 +69,10 @@ Step dump_step(const DesiredState& target, const Topology& current, const Host& 
                                                     {"phrase", std::string(errors::WillBeCreated::kReason)}};
   return {.host = successor.name,
           .name = errors::StepDatabaseCopy{},
-          .check = make_host_script("common", "check_marker", variables),
-          .action =
+          .check_script = make_host_script("common", "check_marker", variables),
+          .apply_script =
               make_host_script("database_move", "copy_database", variables) + make_host_script("common", "set_marker", variables),
-          .undo = "",
+          .undo_script = "",
           .timeout = 6h};
 }
 
@@ -114,23 +114,23 @@ Stages make_database_failover_stages(const DesiredState& target, const std::stri
   return stages;
 }
 
-Stages make_database_migration_stages(const DesiredState& target, const Topology& current) {
-  const Host& successor = target.topology.host(target.topology.database->primary);
-  Stages stages{no_replicas_stage(*target.topology.database)};
-  for (Stage& stage : make_deployment_stages(target)) {
-    if (stage.name == kRemovedServicesStage) continue;
+Stages make_database_migration_stages(const DesiredState& desired, const Topology& current) {
+  const Host& successor = desired.topology.host(desired.topology.database->primary);
+  Stages stages{no_replicas_stage(*desired.topology.database)};
+  for (Stage& stage : make_deployment_stages(desired)) {
+    if (stage.name == kRemovedServicesStageName) continue;
     std::erase_if(stage.steps, [&](const Step& step) { return step.host != successor.name; });
     stages.push_back(std::move(stage));
-    if (stages.back().name == kDatabaseRolesStage) break;
+    if (stages.back().name == kDatabaseRolesStageName) break;
   }
   stages.push_back({.name = "fence", .steps = {read_only_step(current, successor)}});
-  stages.push_back({.name = "move", .steps = {dump_step(target, current, successor)}});
+  stages.push_back({.name = "move", .steps = {dump_step(desired, current, successor)}});
   return stages;
 }
 
-Stages make_database_cutover_stages(const DesiredState& target) {
-  Stages stages = make_deployment_stages(target);
-  const auto removal = std::ranges::find(stages, kRemovedServicesStage, &Stage::name);
+Stages make_database_cutover_stages(const DesiredState& desired) {
+  Stages stages = make_deployment_stages(desired);
+  const auto removal = std::ranges::find(stages, kRemovedServicesStageName, &Stage::name);
   std::rotate(removal, removal + 1, stages.end());
   return stages;
 }
@@ -138,9 +138,9 @@ Stages make_database_cutover_stages(const DesiredState& target) {
 std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records) {
   for (const DeploymentRecord& record : std::views::reverse(records)) {
     const bool is_completed = !record.fingerprint.empty() || record.operation == "destroy";
-    if (is_completed && record.result == "good") break;
+    if (is_completed && record.outcome == "good") break;
     const auto promoted = std::ranges::find_if(record.step_results, [](const StepResult& outcome) {
-      return to_english(outcome.step) == to_english(errors::StepPromoteDatabase{}) && outcome.state == StepResult::State::done;
+      return to_english(outcome.step_name) == to_english(errors::StepPromoteDatabase{}) && outcome.state == StepResult::State::done;
     });
     if (promoted != record.step_results.end()) return promoted->host;
   }
@@ -155,9 +155,9 @@ Stages make_cache_failover_stages(const Topology& topology, const Secrets& secre
   Step step{
       .host = host.name,
       .name = errors::StepPromoteCache{},
-      .check = make_host_script("common", "check_marker", variables),
-      .action = make_host_script("cache_roles", "fail_over", variables) + make_host_script("common", "set_marker", variables),
-      .undo = ""};
+      .check_script = make_host_script("common", "check_marker", variables),
+      .apply_script = make_host_script("cache_roles", "fail_over", variables) + make_host_script("common", "set_marker", variables),
+      .undo_script = ""};
   return {{.name = "failover", .steps = {std::move(step)}}};
 }
 

@@ -27,8 +27,8 @@ std::string find_unrecorded_primary(const std::vector<DeploymentRecord>& records
 // The first makes the old primary read-only, and copies its data to the new one. No node knows that yet, so it can be
 // undone. The second must not be undone: it is a deployment that stops the old servers last, so that nodes can always
 // read.
-Stages make_database_migration_stages(const DesiredState& target, const Topology& current);
-Stages make_database_cutover_stages(const DesiredState& target);
+Stages make_database_migration_stages(const DesiredState& desired, const Topology& current);
+Stages make_database_cutover_stages(const DesiredState& desired);
 
 // Refuses while a replica has an older major version than another server.
 Stages make_cache_failover_stages(const Topology& topology, const Secrets& secrets, const DeploymentRun& run);

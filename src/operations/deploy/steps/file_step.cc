@@ -26,7 +26,7 @@ std::string escape_basic_regex(std::string_view text) {
 }  // namespace
 
 std::string secret_masking_script(const RenderedFile& file, const Secrets& secrets) {
-  if (!file.secret) return "";
+  if (!file.is_secret) return "";
   std::set<std::string> masks;
   for (const std::string_view line : split(file.content, '\n')) {
     auto begin = std::string_view::npos;
@@ -39,7 +39,7 @@ std::string secret_masking_script(const RenderedFile& file, const Secrets& secre
 }
 
 Step make_file_step(const std::string& host, const RenderedFile& file, const Secrets& secrets, const DeploymentRun& run,
-               bool overwrite) {
+               bool overwrite_manual_changes) {
   const std::string content = file.content.ends_with('\n') ? file.content : file.content + "\n";
   const std::string temp_path = file.path + ".config-center-new";
   std::string validator = file.validate_command;
@@ -50,15 +50,15 @@ Step make_file_step(const std::string& host, const RenderedFile& file, const Sec
                              {"mode", fmt::format("{:o}", file.mode)},
                              {"owner", file.owner},
                              {"masks", secret_masking_script(file, secrets)},
-                             {"status_if_changed_by_hand", std::to_string(overwrite ? 1 : kExitManuallyModified)},
+                             {"status_if_changed_by_hand", std::to_string(overwrite_manual_changes ? 1 : kExitManuallyModified)},
                              {"new", temp_path},
                              {"validator", validator},
-                             {"writer", file.create_only ? owning_unit(file.path) : ""}};
+                             {"writer", file.create_only ? find_owning_unit(file.path) : ""}};
   return {.host = host,
           .name = errors::StepFile{.path = file.path},
-          .check = file.create_only ? make_host_script("files", "check_created", paths) : make_host_script("files", "check_file", variables),
-          .action = make_host_script("files", "write_file", variables),
-          .undo = make_host_script("files", "restore_file", paths)};
+          .check_script = file.create_only ? make_host_script("files", "check_created", paths) : make_host_script("files", "check_file", variables),
+          .apply_script = make_host_script("files", "write_file", variables),
+          .undo_script = make_host_script("files", "restore_file", paths)};
 }
 
 }  // namespace cc::run_deploy_apply

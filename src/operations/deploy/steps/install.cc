@@ -17,13 +17,13 @@ namespace {
 
 Step install_packages_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
-      apt_variables(topology) +
+      apt_shell_variables(topology) +
       ShellVariables{{"packages", fmt::format("{}", fmt::join(required_packages(topology, host), " "))}};
   return {.host = host.name,
           .name = errors::StepPackages{},
-          .check = make_host_script("install", "check_packages", variables),
-          .action = make_host_script("install", "install_packages", variables),
-          .undo = "",
+          .check_script = make_host_script("install", "check_packages", variables),
+          .apply_script = make_host_script("install", "install_packages", variables),
+          .undo_script = "",
           .timeout = std::chrono::minutes(15)};
 }
 
@@ -31,15 +31,15 @@ Step create_user_step(const Topology& topology, const Host& host) {
   const ShellVariables variables{{"service_folder", std::string(kInstallDir)}, {"data", topology.app.data_dir}};
   return {.host = host.name,
           .name = errors::StepUser{},
-          .check = make_host_script("install", "check_user", variables),
-          .action = make_host_script("install", "create_user", variables),
-          .undo = ""};
+          .check_script = make_host_script("install", "check_user", variables),
+          .apply_script = make_host_script("install", "create_user", variables),
+          .undo_script = ""};
 }
 
 }  // namespace
 
 std::vector<std::string> required_packages(const Topology& topology, const Host& host) {
-  if (const Site* site = find_site(topology, host.name)) return required_packages(site_topology(topology, *site), host);
+  if (const Site* site = find_site_by_host(topology, host.name)) return required_packages(site_topology(topology, *site), host);
   std::vector<std::string> packages;
   const auto add_if = [&](bool is_needed, std::string_view package) {
     if (is_needed) packages.emplace_back(package);

@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kUploadedGrafana = "/var/tmp/config-center-grafana.deb";
 
 ShellVariables grafana_variables(const Topology& topology) {
-  return apt_variables(topology) + ShellVariables{{"repository", topology.grafana->repository},
+  return apt_shell_variables(topology) + ShellVariables{{"repository", topology.grafana->repository},
                                                   {"fingerprint", topology.grafana->key_fingerprint},
                                                   {"file", std::string(kUploadedGrafana)}};
 }
@@ -42,11 +42,11 @@ Step make_grafana_install_step(const Topology& topology) {
                                                                 : "install_grafana_from_repository";
   Step step{.host = grafana.host,
             .name = errors::StepGrafanaPackage{},
-            .check = make_host_script("grafana", "check_grafana"),
-            .action = make_host_script("grafana", install, grafana_variables(topology)),
-            .undo = "",
+            .check_script = make_host_script("grafana", "check_grafana"),
+            .apply_script = make_host_script("grafana", install, grafana_variables(topology)),
+            .undo_script = "",
             .timeout = std::chrono::minutes(15)};
-  if (!grafana.package.empty()) step.upload = Upload{.local_path = grafana.package, .remote_path = std::string(kUploadedGrafana)};
+  if (!grafana.package.empty()) step.upload = FileUpload{.local_path = grafana.package, .remote_path = std::string(kUploadedGrafana)};
   return step;
 }
 

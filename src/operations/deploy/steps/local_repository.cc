@@ -32,19 +32,19 @@ std::string packages_fingerprint(const Path& directory) {
 
 Step make_local_repository_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
-      apt_variables(topology) + ShellVariables{{"folder", std::string(kLocalRepositoryDir)},
+      apt_shell_variables(topology) + ShellVariables{{"folder", std::string(kLocalRepositoryDir)},
                                                {"fingerprint", packages_fingerprint(topology.packages_dir)},
                                                {"uploaded", std::string(kPackagesUploadPath)}};
   return {.host = host.name,
           .name = errors::StepPackageFiles{},
-          .check = make_host_script("install", "check_package_files", variables),
-          .action = make_host_script("install", "install_package_files", variables),
-          .undo = "",
-          .upload = Upload{.local_path = topology.packages_dir, .remote_path = std::string(kPackagesUploadPath)},
+          .check_script = make_host_script("install", "check_package_files", variables),
+          .apply_script = make_host_script("install", "install_package_files", variables),
+          .undo_script = "",
+          .upload = FileUpload{.local_path = topology.packages_dir, .remote_path = std::string(kPackagesUploadPath)},
           .timeout = std::chrono::minutes(15)};
 }
 
-ShellVariables apt_variables(const Topology& topology) {
+ShellVariables apt_shell_variables(const Topology& topology) {
   return {{"apt_sources", topology.packages_dir.empty() ? "" : fmt::format("{}/sources.list", kLocalRepositoryDir)}};
 }
 

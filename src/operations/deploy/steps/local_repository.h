@@ -17,6 +17,6 @@ inline constexpr std::string_view kLocalRepositoryDir = "/var/lib/config-center-
 Step make_local_repository_step(const Topology& topology, const Host& host);
 
 // The variables that scripts/apt.sh needs. If the topology names package files, APT uses no other sources.
-ShellVariables apt_variables(const Topology& topology);
+ShellVariables apt_shell_variables(const Topology& topology);
 
 }  // namespace cc::run_deploy_apply

@@ -13,7 +13,7 @@
 namespace cc::deploy {
 
 // Checks that all nodes have the same state. Reads the complete state of each node.
-Probe make_state_consistency_probe(const Topology& topology);
+HostProbe make_state_consistency_probe(const Topology& topology);
 
 // What each node does for its own folder (server/node/maintenance.h). In the archive: statistics, also of tables that
 // are parts, which PostgreSQL never looks at by itself; room of what was deleted; indexes that are mostly empty, made

@@ -12,9 +12,9 @@ Stage make_cleanup_stage(const Topology& topology) {
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepLeftovers{},
-                           .check = make_host_script("cleaning", "check_leftovers", variables),
-                           .action = make_host_script("cleaning", "delete_leftovers", variables),
-                           .undo = ""});
+                           .check_script = make_host_script("cleaning", "check_leftovers", variables),
+                           .apply_script = make_host_script("cleaning", "delete_leftovers", variables),
+                           .undo_script = ""});
   }
   return stage;
 }
@@ -27,9 +27,9 @@ Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentR
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepMaintenanceMetrics{},
-                           .check = make_host_script("cleaning", "check_reported", variables),
-                           .action = make_host_script("cleaning", "report_maintenance", variables),
-                           .undo = ""});
+                           .check_script = make_host_script("cleaning", "check_reported", variables),
+                           .apply_script = make_host_script("cleaning", "report_maintenance", variables),
+                           .undo_script = ""});
   }
   return stage;
 }

@@ -21,15 +21,15 @@ Step archive_maintenance_step(const DatabaseSpec& database) {
       database_shell_variables(database) + ShellVariables{{"name", database.database}, {"owner", database.username}};
   return {.host = database.primary,
           .name = errors::StepArchive{},
-          .check = make_host_script("maintenance_databases", "check_archive", variables),
-          .action = make_host_script("maintenance_databases", "maintain_archive", variables),
-          .undo = "",
+          .check_script = make_host_script("maintenance_databases", "check_archive", variables),
+          .apply_script = make_host_script("maintenance_databases", "maintain_archive", variables),
+          .undo_script = "",
           .timeout = kVacuumTimeout};
 }
 
 }  // namespace
 
-Probe make_state_consistency_probe(const Topology& topology) {
+HostProbe make_state_consistency_probe(const Topology& topology) {
   std::string servers;
   for (const std::string& host : topology.app.hosts)
     servers += (servers.empty() ? "" : ",") + node_url(topology, topology.host(host));
@@ -46,9 +46,9 @@ Stage make_database_maintenance_stage(const Topology& topology, const Deployment
   for (const std::string& host : all_node_hosts(topology)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepNodeState{},
-                           .check = make_host_script("maintenance_databases", "check_node_state", variables),
-                           .action = make_host_script("maintenance_databases", "maintain_node_state", variables),
-                           .undo = "",
+                           .check_script = make_host_script("maintenance_databases", "check_node_state", variables),
+                           .apply_script = make_host_script("maintenance_databases", "maintain_node_state", variables),
+                           .undo_script = "",
                            .timeout = kVacuumTimeout});
   }
   if (topology.database) stage.steps.push_back(archive_maintenance_step(*topology.database));

@@ -33,8 +33,8 @@ TEST(Updates, UpdateReplicasBeforePrimariesAndWaitForEach) {
   EXPECT_THAT(stage_names(stages),
               ElementsAre("updates of lb1", "after lb1", "updates of monitor1", "after monitor1", "updates of db2",
                           "after db2", "updates of nodes", "after the nodes", "updates of db1", "after db1"));
-  EXPECT_TRUE(stages[6].serial);
-  EXPECT_THAT(stages[6].run_last_if, HasSubstr("\nis_leader </dev/null\n"));
+  EXPECT_TRUE(stages[6].is_serial);
+  EXPECT_THAT(stages[6].run_last_condition, HasSubstr("\nis_leader </dev/null\n"));
   EXPECT_TRUE(std::ranges::any_of(stages[5].steps, [](const Step& step) {
     return to_english(step.name) == english_message(errors::CheckDatabaseReplication{});
   }));
@@ -47,7 +47,7 @@ TEST(Cleaning, KeepsTheFilesThatDestroyRestores) {
   ASSERT_TRUE(write_file(runs / "1/etc/haproxy/haproxy.cfg.written", ""));
   for (int run = 2; run <= 13; ++run)
     ASSERT_TRUE(make_directories(runs / std::to_string(run)));
-  const std::string check = make_cleanup_stage(make_full_topology()).steps.front().check;
+  const std::string check = make_cleanup_stage(make_full_topology()).steps.front().check_script;
   const std::string found =
       run_process({"bash", "-u"}, replace_state_dir(check, directory.path()), Deadline()).value().stdout_text;
   EXPECT_THAT(found, HasSubstr((runs / "3\n").string()));
@@ -78,7 +78,7 @@ class HostUpdates : public testing::Test {
     const Topology topology = make_full_topology();
     Stage stage = make_pending_updates_stage(topology, make_test_secrets());
     Step step = *std::ranges::find(stage.steps, host, &Step::host);
-    step.check = "PATH=" + (directory.path() / "bin").string() + ":$PATH\n" + step.check;
+    step.check_script = "PATH=" + (directory.path() / "bin").string() + ":$PATH\n" + step.check_script;
     const auto planned =
         plan_stages({.topology = topology,
               .connect = [&](const Host&) { return std::make_unique<FakeHost>(directory.path(), true); },

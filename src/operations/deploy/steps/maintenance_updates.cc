@@ -19,7 +19,7 @@ using namespace std::chrono_literals;
 
 Step update_step(const Topology& topology, const Secrets& secrets, const Host& host) {
   const ShellVariables variables =
-      apt_variables(topology) +
+      apt_shell_variables(topology) +
       ShellVariables{{"packages", fmt::to_string(fmt::join(required_packages(topology, host), " "))},
                      {"binary", std::string(is_host_listed(host.name, all_node_hosts(topology)) ? kBinaryPath : "")}};
   std::string action = make_host_script("updates", "install_updates", variables);
@@ -29,21 +29,21 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
   }
   return {.host = host.name,
           .name = errors::StepSecurityUpdates{},
-          .check = make_host_script("updates", "check_updates", variables),
-          .action = std::move(action),
-          .undo = "",
+          .check_script = make_host_script("updates", "check_updates", variables),
+          .apply_script = std::move(action),
+          .undo_script = "",
           .timeout = 20min};
 }
 
 // The health checks of the installation that must succeed before the next host is updated.
 Stage health_gate_stage(const Topology& topology, const Secrets& secrets, const std::string& host) {
   Stage stage{.name = "after " + host};
-  for (const Probe& probe : make_health_gate_probes(topology, secrets)) {
+  for (const HostProbe& probe : make_health_gate_probes(topology, secrets)) {
     stage.steps.push_back({.host = probe.host,
                            .name = probe.name,
-                           .check = make_host_script("updates", "check_gate", {{"probe", probe.script}}),
-                           .action = make_host_script("updates", "pass_gate", {{"probe", probe.script}}),
-                           .undo = ""});
+                           .check_script = make_host_script("updates", "check_gate", {{"probe", probe.script}}),
+                           .apply_script = make_host_script("updates", "pass_gate", {{"probe", probe.script}}),
+                           .undo_script = ""});
   }
   return stage;
 }
@@ -72,9 +72,9 @@ Stage make_apt_update_stage(const Topology& topology) {
     }
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepPackageLists{},
-                           .check = make_host_script("updates", "check_package_lists"),
-                           .action = make_host_script("updates", "update_package_lists", apt_variables(topology)),
-                           .undo = "",
+                           .check_script = make_host_script("updates", "check_package_lists"),
+                           .apply_script = make_host_script("updates", "update_package_lists", apt_shell_variables(topology)),
+                           .undo_script = "",
                            .timeout = 10min});
   }
   return stage;
@@ -93,7 +93,7 @@ Stages make_rolling_update_stages(const Topology& topology, const Secrets& secre
   Stages stages;
   for (const UpdatePhase phase : {UpdatePhase::balancer, UpdatePhase::other, UpdatePhase::replica, UpdatePhase::node, UpdatePhase::primary}) {
     Stage nodes{
-        .name = "updates of nodes", .serial = true, .run_last_if = leader_check_script(topology.app)};
+        .name = "updates of nodes", .is_serial = true, .run_last_condition = leader_check_script(topology.app)};
     for (const std::string& host : hosts) {
       if (update_phase(topology, host) != phase) continue;
       Step step = update_step(topology, secrets, topology.host(host));

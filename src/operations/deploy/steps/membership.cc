@@ -42,9 +42,9 @@ Stage make_named_join_stage(const Topology& topology, std::string name, const st
                        {"observer", to_yes_no(!is_host_listed(host, app.hosts))}};
     stage.steps.push_back({.host = contact_node(app),
                            .name = errors::StepAddNode{.node = id, .host = host},
-                           .check = make_host_script("membership", "check_added", variables),
-                           .action = make_host_script("membership", "add_node", variables),
-                           .undo = make_host_script("membership", "remove_node_if_added", variables)});
+                           .check_script = make_host_script("membership", "check_added", variables),
+                           .apply_script = make_host_script("membership", "add_node", variables),
+                           .undo_script = make_host_script("membership", "remove_node_if_added", variables)});
   }
   return stage;
 }
@@ -65,9 +65,9 @@ Stage make_leave_stage(const Topology& topology) {
   for (const auto& [host, id] : app.removed_nodes) {
     stage.steps.push_back({.host = contact_node(app),
                            .name = errors::StepRemoveNode{.node = id, .host = host},
-                           .check = make_host_script("membership", "check_removed", member_variables(topology, id)),
-                           .action = make_host_script("membership", "remove_node", member_variables(topology, id)),
-                           .undo = ""});
+                           .check_script = make_host_script("membership", "check_removed", member_variables(topology, id)),
+                           .apply_script = make_host_script("membership", "remove_node", member_variables(topology, id)),
+                           .undo_script = ""});
   }
   return stage;
 }

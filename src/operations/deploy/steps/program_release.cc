@@ -97,7 +97,7 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
   Stage stage{.name = "package", .has_host_local_checks = true};
   const std::string remote_path = fmt::format("/var/tmp/config-center-{}{}", release.name, release.package_suffix());
   const ShellVariables variables =
-      apt_variables(topology) + ShellVariables{{"service_folder", std::string(kInstallDir)},
+      apt_shell_variables(topology) + ShellVariables{{"service_folder", std::string(kInstallDir)},
                                                {"release", release.name},
                                                {"current", std::string(kCurrentReleaseLink)},
                                                {"uploaded", remote_path},
@@ -105,12 +105,12 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
   for (const std::string& host : all_node_hosts(topology)) {
     Step step{.host = host,
               .name = errors::StepRelease{.release = release.name},
-              .check = make_host_script("release", "check_release", variables)};
+              .check_script = make_host_script("release", "check_release", variables)};
     if (release.package_path.empty()) {
-      step.action = make_host_script("release", "refuse_missing_release", variables);
+      step.apply_script = make_host_script("release", "refuse_missing_release", variables);
     } else {
-      step.upload = Upload{.local_path = release.package_path, .remote_path = remote_path};
-      step.action = make_host_script("release", "install_release", variables);
+      step.upload = FileUpload{.local_path = release.package_path, .remote_path = remote_path};
+      step.apply_script = make_host_script("release", "install_release", variables);
       step.timeout = std::chrono::minutes(10);
     }
     stage.steps.push_back(std::move(step));

@@ -104,7 +104,7 @@ ErrorValue parse_script_output(std::string_view output) {
   return message;
 }
 
-ErrorValue parse_script_phrases(std::string_view output) {
+ErrorValue extract_script_messages(std::string_view output) {
   std::string phrases;
   for (std::size_t begin = output.find(kPhraseStart); begin != std::string_view::npos;) {
     const std::size_t end = output.find(kPhraseEnd, begin);

@@ -36,7 +36,7 @@ std::string make_host_script(std::string_view file, std::string_view function, c
 // phrases; the output of other programs stays as it is.
 ErrorValue parse_script_output(std::string_view output);
 // The same without the output of other programs.
-ErrorValue parse_script_phrases(std::string_view output);
+ErrorValue extract_script_messages(std::string_view output);
 
 // Runs the script with bash as root. It ends at the first command that fails. Uses sudo without a password if the user
 // is not root. In "postgresql/VERSION" and "postgresql@VERSION", VERSION is replaced by the version of the host's

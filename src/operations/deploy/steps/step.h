@@ -20,13 +20,13 @@ inline std::string to_english(const ErrorValue& text) {
 }
 
 // A local file that the step needs on the host. A folder is uploaded as a .tar.
-struct Upload {
+struct FileUpload {
   Path local_path;
   std::string remote_path;  // in a folder that all users may write to
 };
 
 // A file on the host that is needed locally.
-struct Download {
+struct FileDownload {
   std::string remote_path;
   Path local_path;
 };
@@ -36,16 +36,16 @@ struct Step {
   LocalizedMessage name;       // "file /etc/haproxy/haproxy.cfg"
   // Status 0: nothing to do. kExitManuallyModified: the file was changed manually. Otherwise the step is pending, and the
   // output shows the changes. It changes nothing, and also works on a new host.
-  std::string check;
-  std::string action;  // succeeds, after which the check returns 0; or prints the error
+  std::string check_script;
+  std::string apply_script;  // succeeds, after which the check returns 0; or prints the error
   // If a step of the same run fails, the undo scripts of all steps run in reverse order, and then all scripts of
-  // `after_undo` in that order. Empty: the change is kept, because it is harmless (a package, a user).
-  std::string undo;
+  // `post_undo_script` in that order. Empty: the change is kept, because it is harmless (a package, a user).
+  std::string undo_script;
   // Runs after all undo scripts: restarts services with their restored files, and stops added nodes when they have left
   // the cluster.
-  std::string after_undo = {};
-  std::optional<Upload> upload = {};      // before the action
-  std::optional<Download> download = {};  // after the action
+  std::string post_undo_script = {};
+  std::optional<FileUpload> upload = {};      // before the action
+  std::optional<FileDownload> download = {};  // after the action
   std::chrono::seconds timeout{120};      // for the action
   bool needs_systemd = false;             // then a host without systemd is refused before any step runs
 };
@@ -56,10 +56,10 @@ inline constexpr int kExitManuallyModified = 3;
 struct Stage {
   std::string name;
   std::vector<Step> steps;
-  bool serial = false;
+  bool is_serial = false;
   // If the hosts run one after the other: the host where this script succeeds is the last. Empty: in the order of the
   // steps.
-  std::string run_last_if = {};
+  std::string run_last_condition = {};
   // Runs locally after all steps are done, or were done already.
   std::function<Result<>()> on_complete = {};
   // Steps on other hosts cannot change the results of its checks. So they are not repeated after the plan, unless a

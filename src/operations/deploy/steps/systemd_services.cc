@@ -42,7 +42,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 18> kUnitByP
     {"/etc/redis/tls/sentinel", kSentinelUnit},
     {"/etc/redis/sentinel.conf", kSentinelUnit},
     {"/etc/postgresql/", kDatabaseUnit},
-    {"/etc/config-center/", kServiceUnit},
+    {"/etc/config-center/", kNodeUnit},
 }};
 
 std::string http_ready_script(std::string_view address, Port port, std::string_view path) {
@@ -70,7 +70,7 @@ std::string service_fingerprint(const SystemdService& service, const RenderedFil
   std::string all_inputs(release), startup_inputs(release);
   for (const RenderedFile& file : files) {
     // The program may have changed this file itself, so it is not part of the hash.
-    if (owning_unit(file.path) != service.unit || file.create_only) continue;
+    if (find_owning_unit(file.path) != service.unit || file.create_only) continue;
     const std::string entry = file.path + sha256_hex(file.content);
     all_inputs += entry;
     if (file.path.starts_with(kSystemdUnitDir) || file.path.starts_with(kDefaultsDir)) startup_inputs += entry;
@@ -84,7 +84,7 @@ ShellVariables service_variables(const SystemdService& service) {
 
 }  // namespace
 
-std::string owning_unit(std::string_view path) {
+std::string find_owning_unit(std::string_view path) {
   if (path.starts_with(kSystemdUnitDir)) {
     const std::string_view name = path.substr(kSystemdUnitDir.size());
     return std::string(name.substr(0, name.find(".service"))) + ".service";
@@ -100,7 +100,7 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
   std::vector<SystemdService> services;
   const auto add = [&](std::string_view component, const std::string& host, std::string_view unit, std::string readiness_script,
                        SystemdService::ReloadSupport reload_support = SystemdService::ReloadSupport::none) {
-    const Site* site = find_site(topology, host);
+    const Site* site = find_site_by_host(topology, host);
     services.push_back({.component = std::string(component),
                         .host = host,
                         .unit = std::string(unit),
@@ -119,11 +119,11 @@ std::vector<SystemdService> list_services(const Topology& topology, const Secret
     for (const std::string& host : cache->sentinels)
       add("sentinel", host, kSentinelUnit, redis_ready_script(topology, topology.host(host), cache->sentinel_port, secrets));
   }
-  for (const Topology& site : topologies_by_site(topology)) {
+  for (const Topology& site : split_topology_by_site(topology)) {
     for (const std::string& host : site.app.hosts) {
-      add("app", host, kServiceUnit,
+      add("app", host, kNodeUnit,
           make_host_script("readiness", "node_is_ready",
-                      {{"unit", std::string(kServiceUnit)},
+                      {{"unit", std::string(kNodeUnit)},
                        {"binary", std::string(kBinaryPath)},
                        {"port", std::to_string(topology.app.port)}}),
           partial);
@@ -172,10 +172,10 @@ Step make_ensure_running_step(const SystemdService& service, const RenderedFiles
                                                   {"rereads_all", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
-          .check = make_host_script("services", "check_running", variables),
-          .action = make_host_script("services", "start_or_restart", variables),
-          .undo = make_host_script("services", "stop_if_it_was_inactive", variables),
-          .after_undo = make_host_script("services", "restart_if_it_was_active", variables),
+          .check_script = make_host_script("services", "check_running", variables),
+          .apply_script = make_host_script("services", "start_or_restart", variables),
+          .undo_script = make_host_script("services", "stop_if_it_was_inactive", variables),
+          .post_undo_script = make_host_script("services", "restart_if_it_was_active", variables),
           .needs_systemd = true};
 }
 
@@ -184,9 +184,9 @@ std::optional<Step> make_reload_step(const SystemdService& service, const Deploy
   const ShellVariables variables = service_variables(service) + ShellVariables{{"run", run.state_dir()}};
   return Step{.host = service.host,
               .name = errors::StepService{.unit = service.unit},
-              .check = make_host_script("services", "check_reloaded", variables),
-              .action = make_host_script("services", "reload_service", variables),
-              .undo = "",
+              .check_script = make_host_script("services", "check_reloaded", variables),
+              .apply_script = make_host_script("services", "reload_service", variables),
+              .undo_script = "",
               .needs_systemd = true};
 }
 
@@ -194,9 +194,9 @@ Step make_stop_step(const SystemdService& service) {
   const ShellVariables variables = service_variables(service);
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
-          .check = make_host_script("services", "check_stopped", variables),
-          .action = make_host_script("services", "stop_service", variables),
-          .undo = make_host_script("services", "start_as_before", variables),
+          .check_script = make_host_script("services", "check_stopped", variables),
+          .apply_script = make_host_script("services", "stop_service", variables),
+          .undo_script = make_host_script("services", "start_as_before", variables),
           .needs_systemd = true};
 }
 

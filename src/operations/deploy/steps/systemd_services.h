@@ -28,7 +28,7 @@ struct SystemdService {
 std::vector<SystemdService> list_services(const Topology& topology, const Secrets& secrets);
 
 // The unit that reads the file; empty: none.
-std::string owning_unit(std::string_view path);
+std::string find_owning_unit(std::string_view path);
 
 // A script that waits until the service is ready, or fails with the reason.
 std::string readiness_wait_script(const SystemdService& service);

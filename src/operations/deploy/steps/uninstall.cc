@@ -36,7 +36,7 @@ Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
     if (is_host_listed(host.name, all_node_hosts(topology)))
       action +=
           make_host_script("removal", "remove_program",
-                      {{"node_unit", std::string(kServiceUnit)}, {"program_folder", std::string(kInstallDir)}});
+                      {{"node_unit", std::string(kNodeUnit)}, {"program_folder", std::string(kInstallDir)}});
     if (!topology.packages_dir.empty())
       action += make_host_script("removal", "remove_folder", {{"folder", std::string(kLocalRepositoryDir)}});
     action += make_host_script("removal", "restore_original_files", variables);
@@ -45,9 +45,9 @@ Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
     stage.steps.push_back(
         {.host = host.name,
          .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{}) : LocalizedMessage(errors::StepRemoveFilesAndData{}),
-         .check = make_host_script("removal", "check_installation_removed", variables),
-         .action = std::move(action),
-         .undo = ""});
+         .check_script = make_host_script("removal", "check_installation_removed", variables),
+         .apply_script = std::move(action),
+         .undo_script = ""});
   }
   return stage;
 }

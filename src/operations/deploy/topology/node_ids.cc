@@ -39,7 +39,7 @@ Result<NodeIdRegistry> NodeIdRegistry::load(const Path& file) {
         !left->is_bool() || address == nullptr || !address->is_string())
       return corrupt_error();
     const auto* observer = fields.if_contains("observer");
-    registry.nodes_[member.key()] = {.id = static_cast<std::uint64_t>(number->get_int64()),
+    registry.nodes_by_host_[member.key()] = {.id = static_cast<std::uint64_t>(number->get_int64()),
                                     .is_initial_member = founder->get_bool(),
                                     .address = std::string(address->get_string()),
                                     .is_removed = left->get_bool(),
@@ -50,7 +50,7 @@ Result<NodeIdRegistry> NodeIdRegistry::load(const Path& file) {
 
 Result<> NodeIdRegistry::save(const Path& file) const {
   json::object root;
-  for (const auto& [host, node] : nodes_)
+  for (const auto& [host, node] : nodes_by_host_)
     root[host] = {{"number", node.id},
                  {"founder", node.is_initial_member},
                  {"address", node.address},
@@ -62,8 +62,8 @@ Result<> NodeIdRegistry::save(const Path& file) const {
 
 Result<> NodeIdRegistry::check_roles_unchanged(const Topology& topology) const {
   for (const std::string& host : all_node_hosts(topology)) {
-    const auto known = nodes_.find(host);
-    if (known == nodes_.end() || known->second.is_removed) continue;
+    const auto known = nodes_by_host_.find(host);
+    if (known == nodes_by_host_.end() || known->second.is_removed) continue;
     const bool is_voter = is_host_listed(host, topology.app.hosts);
     if (known->second.is_observer && is_voter) return fail(errors::ObserverBecameVoter{.host = host});
     if (!known->second.is_observer && !is_voter) return fail(errors::VoterBecameObserver{.host = host});
@@ -75,16 +75,16 @@ void NodeIdRegistry::assign_ids(AppSpec& app, const Topology& topology) {
   std::vector<std::string> hosts = app.hosts;
   for (const Site& site : topology.sites)
     hosts.insert(hosts.end(), site.observers.begin(), site.observers.end());
-  const bool first = nodes_.empty();
+  const bool first = nodes_by_host_.empty();
   std::uint64_t max_id = 0;
-  for (const auto& [host, node] : nodes_)
+  for (const auto& [host, node] : nodes_by_host_)
     max_id = std::max(max_id, node.id);
-  for (auto& [host, node] : nodes_) {
+  for (auto& [host, node] : nodes_by_host_) {
     if (is_host_listed(host, hosts)) continue;
     node.is_removed = true;
   }
   for (const std::string& host : hosts) {
-    Node& node = nodes_[host];
+    Node& node = nodes_by_host_[host];
     const bool observer = !is_host_listed(host, app.hosts);
     // A removed node that is added again gets a new number, because its old data and votes are lost.
     if (node.id == 0 || node.is_removed)
@@ -95,7 +95,7 @@ void NodeIdRegistry::assign_ids(AppSpec& app, const Topology& topology) {
   app.joined_hosts.clear();
   app.initial_members.clear();
   app.removed_nodes.clear();
-  for (const auto& [host, node] : nodes_) {
+  for (const auto& [host, node] : nodes_by_host_) {
     if (node.is_initial_member) app.initial_members[node.id] = node.address;
     if (node.is_removed) {
       app.removed_nodes[host] = node.id;

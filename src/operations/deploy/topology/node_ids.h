@@ -37,7 +37,7 @@ class NodeIdRegistry {
     bool is_removed = false;
     bool is_observer = false;
   };
-  std::map<std::string, Node> nodes_;  // by host
+  std::map<std::string, Node> nodes_by_host_;  // by host
 };
 
 }  // namespace cc::run_deploy_apply

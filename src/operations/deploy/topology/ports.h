@@ -32,14 +32,14 @@ Port nacos_grpc_port(Port http_port);
 struct FrontendPort {
   ProtocolPort backend;
   Port port = 0;
-  bool tls = false;
+  bool uses_tls = false;
   std::string yaml_path;  // what decides the port: "load_balancer.tls_port"
 };
 std::vector<FrontendPort> frontend_ports(const Topology& topology);
 
 struct PortAssignment {
   Port port = 0;
-  ErrorValue service;   // "the node's Raft"
+  ErrorValue service_name;   // "the node's Raft"
   std::string yaml_path;  // in the topology: "components.app.raft_port"
   bool is_client_facing = false;
 };

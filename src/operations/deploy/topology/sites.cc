@@ -49,7 +49,7 @@ std::vector<std::string> site_hosts(const Site& site) {
   return hosts;
 }
 
-const Site* find_site(const Topology& topology, std::string_view host) {
+const Site* find_site_by_host(const Topology& topology, std::string_view host) {
   for (const Site& site : topology.sites) {
     if (is_host_listed(host, site.observers) || (site.load_balancer && is_host_listed(host, site.load_balancer->hosts)))
       return &site;
@@ -83,11 +83,11 @@ Topology site_topology(const Topology& topology, const Site& site) {
 }
 
 Topology host_topology(const Topology& topology, std::string_view host) {
-  const Site* site = find_site(topology, host);
+  const Site* site = find_site_by_host(topology, host);
   return site != nullptr ? site_topology(topology, *site) : topology;
 }
 
-std::vector<Topology> topologies_by_site(const Topology& topology) {
+std::vector<Topology> split_topology_by_site(const Topology& topology) {
   std::vector<Topology> topologies{topology};
   for (const Site& site : topology.sites)
     topologies.push_back(site_topology(topology, site));
@@ -95,7 +95,7 @@ std::vector<Topology> topologies_by_site(const Topology& topology) {
 }
 
 bool is_host_skipped(const Topology& topology, std::string_view host) {
-  const Site* site = find_site(topology, host);
+  const Site* site = find_site_by_host(topology, host);
   return site != nullptr && site->skipped;
 }
 

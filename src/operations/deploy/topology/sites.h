@@ -14,7 +14,7 @@ namespace cc::deploy {
 std::vector<std::string> site_hosts(const Site& site);
 
 // Null for the hosts of the main site, which has the voters and all other `components`.
-const Site* find_site(const Topology& topology, std::string_view host);
+const Site* find_site_by_host(const Topology& topology, std::string_view host);
 
 // The hosts of all nodes: the voters, then the observers of each site.
 std::vector<std::string> all_node_hosts(const Topology& topology);
@@ -27,7 +27,7 @@ Topology site_topology(const Topology& topology, const Site& site);
 Topology host_topology(const Topology& topology, std::string_view host);
 
 // The topology itself, whose `app` and `load_balancer` are those of the main site, then site_topology() of each site.
-std::vector<Topology> topologies_by_site(const Topology& topology);
+std::vector<Topology> split_topology_by_site(const Topology& topology);
 
 // Whether the host belongs to a site with Site::left_out.
 bool is_host_skipped(const Topology& topology, std::string_view host);

@@ -107,7 +107,7 @@ TEST_F(Sites, GetNoSecretsOrAccessThatOnlyALeaderNeeds) {
   topology.cache = CacheSpec{.primary = "monitor1"};
   topology.app.settings = {{"backup.storage.credentials", "keyOfTheBucket"}, {"notifications.mail.password", "ofMail"}};
   topology.security.tls.certificate_file = "main.pem";
-  secrets.certificates.user_provided["main.pem"] = {.certificate = "(main)\n", .key = "keyOfTheMainSite"};
+  secrets.certificates.user_provided["main.pem"] = {.certificate_pem = "(main)\n", .key_pem = "keyOfTheMainSite"};
   const auto all_text = [&](std::string_view host) {
     std::string text;
     for (const RenderedFile& file : render_host_files(topology, secrets, topology.host(host)))
@@ -127,8 +127,8 @@ TEST_F(Sites, NeedOnlyRaftAndScrapesThroughTheFirewall) {
   topology.cache = CacheSpec{.primary = "monitor1"};
   std::size_t between_nodes = 0;
   for (const RequiredConnection& way : required_connections(topology)) {
-    if (find_site(topology, way.from) == find_site(topology, way.to) || way.from == "monitor1") continue;
-    EXPECT_EQ(way.port, topology.app.raft_port) << way.from << " to " << way.to;
+    if (find_site_by_host(topology, way.source_host) == find_site_by_host(topology, way.target_host) || way.source_host == "monitor1") continue;
+    EXPECT_EQ(way.port, topology.app.raft_port) << way.source_host << " to " << way.target_host;
     ++between_nodes;
   }
   EXPECT_EQ(between_nodes, 2 * 3 * 2);
@@ -138,10 +138,10 @@ TEST_F(Sites, HaveCertificatesThatNameOnlyTheirNodeAndTheirSite) {
   const TempDirectory directory = TempDirectory::create().value();
   topology.security.tls.names = {"config.example.org"};
   const Certificates all = ensure_certificates(directory.path(), topology, {}, SystemClock().wall_time()).value();
-  EXPECT_THAT(parse_certificate(all.raft_nodes.at("app2").certificate)->alt_names, ElementsAre("2"));
-  EXPECT_THAT(parse_certificate(all.raft_nodes.at("sg1").certificate)->alt_names, ElementsAre("4"));
-  EXPECT_FALSE(is_signed_by(all.hosts.at("sg1"), all.raft_ca_certificate));
-  const std::vector<std::string> names = parse_certificate(all.hosts.at("sg1").certificate)->alt_names;
+  EXPECT_THAT(parse_certificate(all.raft_nodes.at("app2").certificate_pem)->alt_names, ElementsAre("2"));
+  EXPECT_THAT(parse_certificate(all.raft_nodes.at("sg1").certificate_pem)->alt_names, ElementsAre("4"));
+  EXPECT_FALSE(is_signed_by(all.by_host.at("sg1"), all.raft_ca_certificate));
+  const std::vector<std::string> names = parse_certificate(all.by_host.at("sg1").certificate_pem)->alt_names;
   EXPECT_THAT(names, testing::IsSupersetOf({"config.sg.example.org", "10.1.0.10"}));
   EXPECT_THAT(names, Not(Contains("config.example.org")));
 }
@@ -167,7 +167,7 @@ TEST_F(Sites, AreDeployedAfterTheVotersOneObserverAfterTheOther) {
                           "app of singapore, one after the other", "load_balancer of singapore", "exporters",
                           "alertmanager", "prometheus", "nodes no longer"));
   EXPECT_EQ(all.front().steps.size(), 3u) << "only the voters make backups";
-  EXPECT_TRUE(std::ranges::find(all, "app of singapore, one after the other", &Stage::name)->serial);
+  EXPECT_TRUE(std::ranges::find(all, "app of singapore, one after the other", &Stage::name)->is_serial);
 }
 
 TEST_F(Sites, ThatAreLeftOutHaveNoStepsAndNotTheLock) {
@@ -182,9 +182,9 @@ TEST_F(Sites, ThatAreLeftOutHaveNoStepsAndNotTheLock) {
 
 TEST_F(Sites, FollowARestoreThatWasNotUndone) {
   const auto restore = [](std::uint64_t number, std::initializer_list<StepResult::State> states) {
-    DeploymentRecord record{.number = number};
+    DeploymentRecord record{.run_number = number};
     for (const StepResult::State state : states)
-      record.step_results.push_back({.stage = std::string(kRestoreStage), .state = state});
+      record.step_results.push_back({.stage_name = std::string(kRestoreStageName), .state = state});
     return record;
   };
   using enum StepResult::State;

@@ -132,7 +132,7 @@ struct Site {
 // --- sections ---
 
 // Minimum requirements for hosts. 0 and empty: no requirement.
-struct Requirements {
+struct HostRequirements {
   struct {
     struct {
       std::uint64_t cores = 0, threads = 0;
@@ -174,18 +174,18 @@ struct Requirements {
 struct MonitoringSpec {
   std::string scrape_interval = "15s", retention = "15d";  // Prometheus's settings of these names
   // An additional target for Prometheus.
-  struct Target {
+  struct ScrapeTarget {
     std::string job, path;             // "/metrics" when it is empty
     std::vector<std::string> targets;  // host:port
     std::map<std::string, std::string> labels;
   };
-  std::vector<Target> targets;
+  std::vector<ScrapeTarget> targets;
 
-  struct Rule {
+  struct AlertRule {
     std::string name, expr, duration;
     std::map<std::string, std::string> labels, annotations;
   };
-  std::vector<Rule> rules;
+  std::vector<AlertRule> rules;
 
   // The settings of Alertmanager for an integration of this type.
   struct Receiver {
@@ -275,7 +275,7 @@ struct Topology {
   // A local folder with .deb files, from which all packages are installed. Empty: the hosts use their own APT sources.
   std::string packages_dir;
 
-  Requirements requirements;
+  HostRequirements requirements;
   MonitoringSpec monitoring;
   SecuritySpec security;
   ContainerSpec container;

@@ -52,7 +52,7 @@ std::optional<std::chrono::milliseconds> parse_prometheus_duration(std::string_v
 }
 
 // Returns the duration if the key is given and valid.
-std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFields& fields, std::string_view name,
+std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFieldReader& fields, std::string_view name,
                                                                   std::string& out) {
   if (!fields.has(name)) return {};
   fields.read(name, out);
@@ -62,7 +62,7 @@ std::optional<std::chrono::milliseconds> read_prometheus_duration(YamlFields& fi
 }
 
 // rate() and increment() need two samples in their range. With fewer, an alert never fires and a panel is empty.
-void check_ranges(YamlFields& fields, std::string_view name, std::string_view query, const MonitoringSpec& monitoring) {
+void check_ranges(YamlFieldReader& fields, std::string_view name, std::string_view query, const MonitoringSpec& monitoring) {
   const auto interval = parse_prometheus_duration(monitoring.scrape_interval);
   for (std::size_t pos = query.find('['); interval && pos != std::string_view::npos; pos = query.find('[', pos + 1)) {
     const std::string_view text = trim(query.substr(pos + 1, query.find(']', pos) - pos - 1));
@@ -74,14 +74,14 @@ void check_ranges(YamlFields& fields, std::string_view name, std::string_view qu
   }
 }
 
-void read_metrics(YamlFields& fields, MonitoringSpec& monitoring) {
+void read_metrics(YamlFieldReader& fields, MonitoringSpec& monitoring) {
   // The product's rules have ranges from 5 minutes, which need four samples to survive a failed scrape.
   if (const auto interval = read_prometheus_duration(fields, "scrape_interval", monitoring.scrape_interval);
       interval && (*interval < std::chrono::seconds(1) || *interval > std::chrono::minutes(1))) {
     fields.add_error("scrape_interval", errors::TopologyScrapeInterval{});
   }
   read_prometheus_duration(fields, "retention_period", monitoring.retention);
-  fields.read_list("targets", [&](YamlFields& item) {
+  fields.read_list("targets", [&](YamlFieldReader& item) {
     auto& target = monitoring.targets.emplace_back();
     item.require("job", "shop");
     item.require("targets", "[\"10.0.0.71:9000\"]");
@@ -92,12 +92,12 @@ void read_metrics(YamlFields& fields, MonitoringSpec& monitoring) {
   });
 }
 
-void read_receiver(YamlFields& item, MonitoringSpec& monitoring) {
+void read_receiver(YamlFieldReader& item, MonitoringSpec& monitoring) {
   auto& receiver = monitoring.receivers.emplace_back();
   item.require("name", "operators");
   item.require("type", "email");
   item.read("name", receiver.name);
-  item.parse<ReceiverType>("type", receiver.type, parse_receiver_type);
+  item.read_with_parser<ReceiverType>("type", receiver.type, parse_receiver_type);
   item.read("config", receiver.config);
   for (const std::string_view secret : kReceiverSecretKeys) {
     if (receiver.config.contains(std::string(secret)))
@@ -107,7 +107,7 @@ void read_receiver(YamlFields& item, MonitoringSpec& monitoring) {
   if (!unique) item.add_error("name", errors::TopologyReceiverTwice{.name = receiver.name});
 }
 
-void read_route(YamlFields& item, const MonitoringSpec& monitoring, MonitoringSpec::Route& route) {
+void read_route(YamlFieldReader& item, const MonitoringSpec& monitoring, MonitoringSpec::Route& route) {
   item.require("receiver", "operators");
   item.read("receiver", route.receiver);
   if (std::ranges::find(monitoring.receivers, route.receiver, &MonitoringSpec::Receiver::name) ==
@@ -120,11 +120,11 @@ void read_route(YamlFields& item, const MonitoringSpec& monitoring, MonitoringSp
   read_prometheus_duration(item, "group_interval", route.group_interval);
   read_prometheus_duration(item, "repeat_interval", route.repeat_interval);
   item.read("continue", route.continue_matching);
-  item.read_list("routes", [&](YamlFields& child) { read_route(child, monitoring, route.routes.emplace_back()); });
+  item.read_list("routes", [&](YamlFieldReader& child) { read_route(child, monitoring, route.routes.emplace_back()); });
 }
 
-void read_alerts(YamlFields& fields, MonitoringSpec& monitoring) {
-  fields.read_list("rules", [&](YamlFields& item) {
+void read_alerts(YamlFieldReader& fields, MonitoringSpec& monitoring) {
+  fields.read_list("rules", [&](YamlFieldReader& item) {
     auto& rule = monitoring.rules.emplace_back();
     item.require("name", "ShopSlow");
     item.require("expr", "up == 0");
@@ -135,28 +135,28 @@ void read_alerts(YamlFields& fields, MonitoringSpec& monitoring) {
     item.read("labels", rule.labels);
     item.read("annotations", rule.annotations);
   });
-  fields.read_list("receivers", [&](YamlFields& item) { read_receiver(item, monitoring); });
-  fields.read_list("routes", [&](YamlFields& item) { read_route(item, monitoring, monitoring.routes.emplace_back()); });
+  fields.read_list("receivers", [&](YamlFieldReader& item) { read_receiver(item, monitoring); });
+  fields.read_list("routes", [&](YamlFieldReader& item) { read_route(item, monitoring, monitoring.routes.emplace_back()); });
 }
 
-void read_dashboards(YamlFields& fields, MonitoringSpec& monitoring) {
+void read_dashboards(YamlFieldReader& fields, MonitoringSpec& monitoring) {
   monitoring::Dashboard defaults;
-  fields.parse<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval, monitoring::parse_refresh_interval);
-  fields.read_list("templates", [&](YamlFields& item) {
+  fields.read_with_parser<std::chrono::milliseconds>("refresh_interval", defaults.refresh_interval, monitoring::parse_refresh_interval);
+  fields.read_list("templates", [&](YamlFieldReader& item) {
     monitoring::Dashboard& dashboard = monitoring.dashboards.emplace_back(defaults);
     monitoring::read_dashboard(item, dashboard);
     for (const monitoring::Panel& panel : dashboard.panels)
-      for (const monitoring::Query& query : panel.queries)
-        check_ranges(item, "panels", query.text, monitoring);
+      for (const monitoring::PanelQuery& query : panel.queries)
+        check_ranges(item, "panels", query.expression, monitoring);
   });
 }
 
 }  // namespace
 
-void read_monitoring_section(YamlFields& fields, MonitoringSpec& monitoring) {
-  fields.read_section("metrics", [&](YamlFields& item) { read_metrics(item, monitoring); });
-  fields.read_section("alerts", [&](YamlFields& item) { read_alerts(item, monitoring); });
-  fields.read_section("dashboards", [&](YamlFields& item) { read_dashboards(item, monitoring); });
+void read_monitoring_section(YamlFieldReader& fields, MonitoringSpec& monitoring) {
+  fields.read_section("metrics", [&](YamlFieldReader& item) { read_metrics(item, monitoring); });
+  fields.read_section("alerts", [&](YamlFieldReader& item) { read_alerts(item, monitoring); });
+  fields.read_section("dashboards", [&](YamlFieldReader& item) { read_dashboards(item, monitoring); });
 }
 
 }  // namespace cc::run_deploy_apply

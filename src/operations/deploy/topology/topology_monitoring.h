@@ -1,11 +1,11 @@
 // The section `monitoring` of a topology. Inside src/operations/deploy.
 #pragma once
 
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 #include "operations/deploy/topology/topology.h"
 
 namespace cc::deploy {
 
-void read_monitoring_section(YamlFields& fields, MonitoringSpec& monitoring);
+void read_monitoring_section(YamlFieldReader& fields, MonitoringSpec& monitoring);
 
 }  // namespace cc::run_deploy_apply

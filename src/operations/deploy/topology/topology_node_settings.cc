@@ -27,7 +27,7 @@ void join_credentials(SettingsMap& settings) {
 }
 
 // Reads the keys as the settings SECTION.KEY.
-void read_as_settings(YamlFields& fields, std::string_view section, std::initializer_list<std::string_view> keys,
+void read_as_settings(YamlFieldReader& fields, std::string_view section, std::initializer_list<std::string_view> keys,
                       SettingsMap& out) {
   for (const std::string_view key : keys) {
     const std::string name = fmt::format("{}.{}", section, key);
@@ -44,7 +44,7 @@ void read_as_settings(YamlFields& fields, std::string_view section, std::initial
   }
 }
 
-void read_external_database(YamlFields& fields, SettingsMap& settings) {
+void read_external_database(YamlFieldReader& fields, SettingsMap& settings) {
   fields.require("host", "postgres.example.org");
   fields.require("database", "config_center");
   fields.require("username", "config_center");
@@ -54,7 +54,7 @@ void read_external_database(YamlFields& fields, SettingsMap& settings) {
   if (mode.starts_with("verify-")) settings.try_emplace("database.root_certificate", kSystemCaFile);
 }
 
-void read_external_cache(YamlFields& fields, SettingsMap& settings) {
+void read_external_cache(YamlFieldReader& fields, SettingsMap& settings) {
   if (fields.has("sentinels")) {
     fields.require("sentinel_primary", "mymaster");
   } else {
@@ -65,7 +65,7 @@ void read_external_cache(YamlFields& fields, SettingsMap& settings) {
                     "sentinel_password_file"},
                    settings);
   if (fields.has("host") && fields.has("sentinels")) fields.add_error("host", errors::TopologyHostWithSentinels{});
-  fields.read_section("tls", [&](YamlFields& nested) {
+  fields.read_section("tls", [&](YamlFieldReader& nested) {
     read_as_settings(nested, "cache.tls", {"enabled", "ca_file", "certificate_file", "key_file"}, settings);
   });
   settings.try_emplace("cache.tls.enabled", "true");
@@ -73,20 +73,20 @@ void read_external_cache(YamlFields& fields, SettingsMap& settings) {
 
 }  // namespace
 
-void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& out) {
+void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map<std::string, std::string>& out) {
   fields.read_settings(name, "", out);
   if (out.erase("") > 0) fields.add_error(name, errors::FieldNotMapping{});
   join_credentials(out);
 }
 
-void read_backup_section(YamlFields& fields, AppSpec& app) {
+void read_backup_section(YamlFieldReader& fields, AppSpec& app) {
   read_as_settings(fields, "backup", {"archive", "priority"}, app.settings);
   const auto archive = app.settings.find("backup.archive");
   if (archive != app.settings.end() && archive->second != "referenced" && archive->second != "included")
     fields.add_error("archive", errors::TopologyNotArchiveMode{});
   const auto read_section = [&](std::string_view section, std::initializer_list<std::string_view> keys) {
     fields.read_section(
-        section, [&](YamlFields& nested) { read_as_settings(nested, fmt::format("backup.{}", section), keys, app.settings); });
+        section, [&](YamlFieldReader& nested) { read_as_settings(nested, fmt::format("backup.{}", section), keys, app.settings); });
   };
   read_section("schedule", {"cron", "enabled"});
   read_section("retention", {"max_backups", "max_age"});
@@ -95,11 +95,11 @@ void read_backup_section(YamlFields& fields, AppSpec& app) {
                            "ca_file", "timeout"});
 }
 
-void read_external_section(YamlFields& fields, Topology& topology) {
+void read_external_section(YamlFieldReader& fields, Topology& topology) {
   SettingsMap& settings = topology.app.settings;
-  if (fields.read_section("database", [&](YamlFields& nested) { read_external_database(nested, settings); }) && topology.database)
+  if (fields.read_section("database", [&](YamlFieldReader& nested) { read_external_database(nested, settings); }) && topology.database)
     fields.add_error("database", errors::TopologyTwoDatabases{});
-  if (fields.read_section("cache", [&](YamlFields& nested) { read_external_cache(nested, settings); }) && topology.cache)
+  if (fields.read_section("cache", [&](YamlFieldReader& nested) { read_external_cache(nested, settings); }) && topology.cache)
     fields.add_error("cache", errors::TopologyTwoCaches{});
 }
 

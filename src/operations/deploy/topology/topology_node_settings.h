@@ -5,16 +5,16 @@
 #include <string>
 #include <string_view>
 
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 #include "operations/deploy/topology/topology.h"
 
 namespace cc::deploy {
 
 // Reads a mapping of any settings of nodes.
-void read_node_settings(YamlFields& fields, std::string_view name, std::map<std::string, std::string>& out);
+void read_node_settings(YamlFieldReader& fields, std::string_view name, std::map<std::string, std::string>& out);
 
 // These add to app.settings, so the section `components` must be read first.
-void read_backup_section(YamlFields& fields, AppSpec& app);
-void read_external_section(YamlFields& fields, Topology& topology);
+void read_backup_section(YamlFieldReader& fields, AppSpec& app);
+void read_external_section(YamlFieldReader& fields, Topology& topology);
 
 }  // namespace cc::run_deploy_apply

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "base/text/text.h"
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 #include "operations/deploy/files/node_files.h"
 #include "operations/deploy/topology/errors.h"
 #include "operations/deploy/topology/topology.h"
@@ -13,27 +13,27 @@
 namespace cc::deploy {
 namespace {
 
-void read_ssh(YamlFields& fields, SshOptions& ssh) {
+void read_ssh(YamlFieldReader& fields, SshOptions& ssh) {
   fields.read("user", ssh.user);
   fields.read("port", ssh.port);
   fields.read("key", ssh.key_file);
   fields.read("jump", ssh.jump_host);
 }
 
-void read_hosts(YamlFields& root, Topology& topology) {
+void read_hosts(YamlFieldReader& root, Topology& topology) {
   SshOptions common;
   bool sudo = true;
-  root.read_section("ssh", [&](YamlFields& fields) {
+  root.read_section("ssh", [&](YamlFieldReader& fields) {
     read_ssh(fields, common);
     fields.read("sudo", sudo);
   });
   root.require("hosts", "hosts: {app1: {address: 10.0.0.21}}");
-  root.read_map("hosts", [&](const std::string& name, YamlFields& fields) {
+  root.read_map("hosts", [&](const std::string& name, YamlFieldReader& fields) {
     Host host{.name = name, .address = {}, .sudo = sudo, .ssh = common};
     fields.read("address", host.address);
     fields.read("local", host.local);
     fields.read("sudo", host.sudo);
-    fields.read_section("ssh", [&](YamlFields& ssh) { read_ssh(ssh, host.ssh); });
+    fields.read_section("ssh", [&](YamlFieldReader& ssh) { read_ssh(ssh, host.ssh); });
     if (host.local && host.address.empty()) host.address = "127.0.0.1";
     topology.hosts.push_back(std::move(host));
   });
@@ -41,12 +41,12 @@ void read_hosts(YamlFields& root, Topology& topology) {
 
 // A component that is present in the file gets its defaults.
 template <class Component>
-void read_component(YamlFields& components, std::string_view name, std::optional<Component>& out,
-                    const std::function<void(YamlFields&, Component&)>& read_fields) {
-  components.read_section(name, [&](YamlFields& fields) { read_fields(fields, out.emplace()); });
+void read_component(YamlFieldReader& components, std::string_view name, std::optional<Component>& out,
+                    const std::function<void(YamlFieldReader&, Component&)>& read_fields) {
+  components.read_section(name, [&](YamlFieldReader& fields) { read_fields(fields, out.emplace()); });
 }
 
-void read_load_balancer(YamlFields& fields, LoadBalancerSpec& balancer) {
+void read_load_balancer(YamlFieldReader& fields, LoadBalancerSpec& balancer) {
   fields.require("hosts", "[lb1, lb2]");
   fields.read("hosts", balancer.hosts);
   fields.read("tls_port", balancer.tls_port);
@@ -59,7 +59,7 @@ void read_load_balancer(YamlFields& fields, LoadBalancerSpec& balancer) {
   fields.read("router_id", balancer.router_id);
 }
 
-void read_app(YamlFields& fields, AppSpec& app) {
+void read_app(YamlFieldReader& fields, AppSpec& app) {
   fields.require("hosts", "[app1, app2, app3]");
   fields.read("hosts", app.hosts);
   fields.read("port", app.port);
@@ -67,7 +67,7 @@ void read_app(YamlFields& fields, AppSpec& app) {
   fields.read("metrics_port", app.metrics_port);
   fields.read("data_dir", app.data_dir);
   read_node_settings(fields, "settings", app.settings);
-  fields.read_section("host_settings", [&](YamlFields& by_host) {
+  fields.read_section("host_settings", [&](YamlFieldReader& by_host) {
     for (const std::string& host : app.hosts) {
       std::map<std::string, std::string> settings;
       read_node_settings(by_host, host, settings);
@@ -76,7 +76,7 @@ void read_app(YamlFields& fields, AppSpec& app) {
   });
 }
 
-void read_database(YamlFields& fields, DatabaseSpec& database) {
+void read_database(YamlFieldReader& fields, DatabaseSpec& database) {
   fields.require("primary", "db1");
   fields.read("primary", database.primary);
   fields.read("replicas", database.replicas);
@@ -86,7 +86,7 @@ void read_database(YamlFields& fields, DatabaseSpec& database) {
   fields.read("settings", database.settings);
 }
 
-void read_cache(YamlFields& fields, CacheSpec& cache) {
+void read_cache(YamlFieldReader& fields, CacheSpec& cache) {
   fields.require("primary", "cache1");
   fields.read("primary", cache.primary);
   fields.read("replicas", cache.replicas);
@@ -98,25 +98,25 @@ void read_cache(YamlFields& fields, CacheSpec& cache) {
   fields.read("tls", cache.tls);
 }
 
-void read_components(YamlFields& components, Topology& topology) {
+void read_components(YamlFieldReader& components, Topology& topology) {
   read_component<LoadBalancerSpec>(components, "load_balancer", topology.load_balancer, read_load_balancer);
   components.require("app", "app: {hosts: [app1]}");
-  components.read_section("app", [&](YamlFields& fields) { read_app(fields, topology.app); });
+  components.read_section("app", [&](YamlFieldReader& fields) { read_app(fields, topology.app); });
   read_component<DatabaseSpec>(components, "database", topology.database, read_database);
   read_component<CacheSpec>(components, "cache", topology.cache, read_cache);
   read_component<PrometheusSpec>(components, "prometheus", topology.prometheus,
-                             [](YamlFields& fields, PrometheusSpec& prometheus) {
+                             [](YamlFieldReader& fields, PrometheusSpec& prometheus) {
                                fields.require("host", "monitor1");
                                fields.read("host", prometheus.host);
                                fields.read("port", prometheus.port);
                              });
   read_component<AlertmanagerSpec>(components, "alertmanager", topology.alertmanager,
-                               [](YamlFields& fields, AlertmanagerSpec& alertmanager) {
+                               [](YamlFieldReader& fields, AlertmanagerSpec& alertmanager) {
                                  fields.require("host", "monitor1");
                                  fields.read("host", alertmanager.host);
                                  fields.read("port", alertmanager.port);
                                });
-  read_component<GrafanaSpec>(components, "grafana", topology.grafana, [](YamlFields& fields, GrafanaSpec& grafana) {
+  read_component<GrafanaSpec>(components, "grafana", topology.grafana, [](YamlFieldReader& fields, GrafanaSpec& grafana) {
     fields.require("host", "monitor1");
     fields.read("host", grafana.host);
     fields.read("port", grafana.port);
@@ -124,15 +124,15 @@ void read_components(YamlFields& components, Topology& topology) {
     fields.read("repository", grafana.repository);
     fields.read("key_fingerprint", grafana.key_fingerprint);
   });
-  read_component<ExportersSpec>(components, "exporters", topology.exporters, [](YamlFields& fields, ExportersSpec& exporters) {
+  read_component<ExportersSpec>(components, "exporters", topology.exporters, [](YamlFieldReader& fields, ExportersSpec& exporters) {
     fields.read("node_port", exporters.node_port);
     fields.read("postgres_port", exporters.postgres_port);
     fields.read("redis_port", exporters.redis_port);
   });
 }
 
-Result<Requirements::Dependency::Type> parse_dependency_type(std::string_view text) {
-  using DependencyType = Requirements::Dependency::Type;
+Result<HostRequirements::Dependency::Type> parse_dependency_type(std::string_view text) {
+  using DependencyType = HostRequirements::Dependency::Type;
   if (text == "database") return DependencyType::database;
   if (text == "cache") return DependencyType::cache;
   if (text == "message_queue") return DependencyType::message_queue;
@@ -140,55 +140,55 @@ Result<Requirements::Dependency::Type> parse_dependency_type(std::string_view te
   return fail(errors::UnknownDependencyType{.type = text});
 }
 
-void read_requirements(YamlFields& fields, Requirements& requirements) {
-  fields.read_section("hardware", [&](YamlFields& hardware) {
+void read_requirements(YamlFieldReader& fields, HostRequirements& requirements) {
+  fields.read_section("hardware", [&](YamlFieldReader& hardware) {
     auto& [cpu, memory, disk, network] = requirements.hardware;
-    hardware.read_section("cpu", [&](YamlFields& nested) {
+    hardware.read_section("cpu", [&](YamlFieldReader& nested) {
       nested.read("cores", cpu.cores);
       nested.read("threads", cpu.threads);
       nested.read("frequency", cpu.frequency_ghz);
     });
-    hardware.read_section("memory", [&](YamlFields& nested) {
+    hardware.read_section("memory", [&](YamlFieldReader& nested) {
       nested.read("total", memory.total_gb);
       nested.read("swap", memory.swap_gb);
     });
-    hardware.read_section("disk", [&](YamlFields& nested) {
+    hardware.read_section("disk", [&](YamlFieldReader& nested) {
       nested.read("total", disk.total_gb);
       nested.read("iops", disk.iops);
       nested.read("bandwidth", disk.mb_per_second);
     });
-    hardware.read_section("network", [&](YamlFields& nested) {
+    hardware.read_section("network", [&](YamlFieldReader& nested) {
       nested.read("bandwidth", network.bandwidth_mbps);
       nested.read("latency", network.latency_ms);
     });
   });
-  fields.read_section("software", [&](YamlFields& software) {
+  fields.read_section("software", [&](YamlFieldReader& software) {
     auto& [os, runtime, dependencies] = requirements.software;
-    software.read_section("os", [&](YamlFields& nested) {
+    software.read_section("os", [&](YamlFieldReader& nested) {
       nested.read("name", os.name);
       nested.read("architecture", os.architecture);
-      nested.parse<VersionRange>("version", os.version, VersionRange::parse);
+      nested.read_with_parser<VersionRange>("version", os.version, VersionRange::parse);
     });
-    software.read_section("runtime", [&](YamlFields& nested) {
-      nested.parse<VersionRange>("libc", runtime.libc, VersionRange::parse);
-      nested.parse<VersionRange>("libstdc++", runtime.libstdcxx, VersionRange::parse);
-      nested.parse<VersionRange>("kernel", runtime.kernel, VersionRange::parse);
+    software.read_section("runtime", [&](YamlFieldReader& nested) {
+      nested.read_with_parser<VersionRange>("libc", runtime.libc, VersionRange::parse);
+      nested.read_with_parser<VersionRange>("libstdc++", runtime.libstdcxx, VersionRange::parse);
+      nested.read_with_parser<VersionRange>("kernel", runtime.kernel, VersionRange::parse);
     });
-    software.read_list("dependencies", [&](YamlFields& nested) {
-      Requirements::Dependency dependency;
+    software.read_list("dependencies", [&](YamlFieldReader& nested) {
+      HostRequirements::Dependency dependency;
       nested.require("name", "postgresql");
       nested.read("name", dependency.name);
-      nested.parse<VersionRange>("version", dependency.version, VersionRange::parse);
-      nested.parse<Requirements::Dependency::Type>("type", dependency.type, parse_dependency_type);
+      nested.read_with_parser<VersionRange>("version", dependency.version, VersionRange::parse);
+      nested.read_with_parser<HostRequirements::Dependency::Type>("type", dependency.type, parse_dependency_type);
       dependencies.push_back(std::move(dependency));
     });
   });
 }
 
-void read_container(YamlFields& fields, ContainerSpec& container) {
+void read_container(YamlFieldReader& fields, ContainerSpec& container) {
   fields.read("base_image", container.base_image);
   if (fields.has("ports")) container.ports.clear();
-  fields.read_list("ports", [&](YamlFields& nested) {
+  fields.read_list("ports", [&](YamlFieldReader& nested) {
     auto& port = container.ports.emplace_back();
     nested.require("container_port", "8848");
     nested.read("container_port", port.container_port);
@@ -197,7 +197,7 @@ void read_container(YamlFields& fields, ContainerSpec& container) {
     nested.read("protocol", port.protocol);
     if (port.protocol != "tcp" && port.protocol != "udp") nested.add_error("protocol", errors::TopologyNotProtocol{});
   });
-  fields.read_list("volumes", [&](YamlFields& nested) {
+  fields.read_list("volumes", [&](YamlFieldReader& nested) {
     auto& volume = container.volumes.emplace_back();
     nested.require("host_path", "./data");
     nested.require("container_path", "/data");
@@ -206,7 +206,7 @@ void read_container(YamlFields& fields, ContainerSpec& container) {
     nested.read("read_only", volume.read_only);
   });
   fields.read("environment", container.environment);
-  fields.read_section("health_check", [&](YamlFields& nested) {
+  fields.read_section("health_check", [&](YamlFieldReader& nested) {
     std::vector<std::string>& command = container.health_check.command;
     nested.read("command", command);
     // A list can also be written as in a compose file.
@@ -226,7 +226,7 @@ Result<TlsSpec::PlainHttp> parse_plain_http(std::string_view text) {
   return fail(errors::UnknownPlainHttpMode{});
 }
 
-void read_tls_identity(YamlFields& fields, std::vector<std::string>& names, std::string& certificate_file,
+void read_tls_identity(YamlFieldReader& fields, std::vector<std::string>& names, std::string& certificate_file,
                        std::string& key_file) {
   fields.read("names", names);
   fields.read("certificate_file", certificate_file);
@@ -235,43 +235,43 @@ void read_tls_identity(YamlFields& fields, std::vector<std::string>& names, std:
     fields.add_error("certificate_file", errors::TopologyCertificateWithoutKey{});
 }
 
-void read_site(YamlFields& fields, Site& site) {
+void read_site(YamlFieldReader& fields, Site& site) {
   fields.require("observers", "[far1, far2]");
   fields.read("observers", site.observers);
   fields.read("environments", site.environments);
   read_component<LoadBalancerSpec>(fields, "load_balancer", site.load_balancer, read_load_balancer);
   read_node_settings(fields, "settings", site.settings);
   fields.read_section("tls",
-                 [&](YamlFields& nested) { read_tls_identity(nested, site.tls_names, site.certificate_file, site.key_file); });
+                 [&](YamlFieldReader& nested) { read_tls_identity(nested, site.tls_names, site.certificate_file, site.key_file); });
 }
 
-void read_security(YamlFields& fields, SecuritySpec& security) {
+void read_security(YamlFieldReader& fields, SecuritySpec& security) {
   fields.read("secrets_dir", security.secrets_dir);
   fields.read("node_certificates", security.node_certificates);
-  fields.read_section("tls", [&](YamlFields& nested) {
+  fields.read_section("tls", [&](YamlFieldReader& nested) {
     nested.read("enabled", security.tls.enabled);
-    nested.parse<TlsSpec::PlainHttp>("plain_http", security.tls.plain_http, parse_plain_http);
+    nested.read_with_parser<TlsSpec::PlainHttp>("plain_http", security.tls.plain_http, parse_plain_http);
     read_tls_identity(nested, security.tls.names, security.tls.certificate_file, security.tls.key_file);
   });
 }
 
-void read_all_sections(YamlFields& root, Topology& topology) {
+void read_all_sections(YamlFieldReader& root, Topology& topology) {
   root.require("name", "name: shop");
   root.read("name", topology.name);
   read_hosts(root, topology);
   root.require("components", "components: {app: {hosts: [app1]}}");
-  root.read_section("components", [&](YamlFields& components) { read_components(components, topology); });
-  root.read_map("sites", [&](const std::string& name, YamlFields& fields) {
+  root.read_section("components", [&](YamlFieldReader& components) { read_components(components, topology); });
+  root.read_map("sites", [&](const std::string& name, YamlFieldReader& fields) {
     read_site(fields, topology.sites.emplace_back(Site{.name = name}));
   });
-  root.read_section("external", [&](YamlFields& fields) { read_external_section(fields, topology); });
+  root.read_section("external", [&](YamlFieldReader& fields) { read_external_section(fields, topology); });
   root.read("packages", topology.packages_dir);
-  root.read_section("requirements", [&](YamlFields& fields) { read_requirements(fields, topology.requirements); });
-  root.read_section("monitoring", [&](YamlFields& fields) { read_monitoring_section(fields, topology.monitoring); });
+  root.read_section("requirements", [&](YamlFieldReader& fields) { read_requirements(fields, topology.requirements); });
+  root.read_section("monitoring", [&](YamlFieldReader& fields) { read_monitoring_section(fields, topology.monitoring); });
   topology.security.node_certificates = !topology.sites.empty();
-  root.read_section("security", [&](YamlFields& fields) { read_security(fields, topology.security); });
-  root.read_section("backup", [&](YamlFields& fields) { read_backup_section(fields, topology.app); });
-  root.read_section("container", [&](YamlFields& fields) { read_container(fields, topology.container); });
+  root.read_section("security", [&](YamlFieldReader& fields) { read_security(fields, topology.security); });
+  root.read_section("backup", [&](YamlFieldReader& fields) { read_backup_section(fields, topology.app); });
+  root.read_section("container", [&](YamlFieldReader& fields) { read_container(fields, topology.container); });
 }
 
 // Whether any node has a value for the setting.
@@ -316,9 +316,9 @@ bool has_external_cache(const Topology& topology) {
 
 Result<Topology> parse_topology(std::string_view text, std::string_view file) {
   Topology topology;
-  YamlErrors yaml_errors(file);
-  TRYV(YamlFields::read_document(text, yaml_errors, {.type_error = errors::TopologyWithoutSections{}},
-                             [&](YamlFields& root) { read_all_sections(root, topology); }));
+  YamlErrorCollector yaml_errors(file);
+  TRYV(YamlFieldReader::read_document(text, yaml_errors, {.type_error = errors::TopologyWithoutSections{}},
+                             [&](YamlFieldReader& root) { read_all_sections(root, topology); }));
   validate_topology(topology, yaml_errors);
   TRYV(yaml_errors.to_result());
   return topology;

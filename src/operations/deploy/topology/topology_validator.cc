@@ -35,7 +35,7 @@ bool is_shell_safe(std::string_view text) {
 
 class TopologyValidator {
  public:
-  TopologyValidator(const Topology& topology, YamlErrors& errors) : topology_(topology), parse_errors_(errors), errors_(errors) {}
+  TopologyValidator(const Topology& topology, YamlErrorCollector& errors) : topology_(topology), parse_errors_(errors), errors_(errors) {}
 
   void run() {
     check_installation_name();
@@ -164,7 +164,7 @@ class TopologyValidator {
       if (!is_postgresql && dependency.name != "redis-server") continue;
       std::vector<std::string> offered;
       std::erase_if(releases, [&](const DebianRelease& release) {
-        const std::string_view version = is_postgresql ? release.postgresql : release.redis;
+        const std::string_view version = is_postgresql ? release.postgresql_version : release.redis_version;
         offered.push_back(fmt::format("{} (Debian {})", version, release.version));
         return !dependency.version.overlaps_series(version);
       });
@@ -295,7 +295,7 @@ class TopologyValidator {
     if (site.load_balancer) check_load_balancer(path + ".load_balancer", *site.load_balancer);
     for (const std::string& host : site_hosts(site)) {
       if (has_component(host)) add_error(path, errors::TopologySiteHostHasComponent{.host = host});
-      if (const Site* first = find_site(topology_, host); first != &site)
+      if (const Site* first = find_site_by_host(topology_, host); first != &site)
         add_error(path, errors::TopologyHostInTwoSites{.host = host, .site = first->name});
     }
     if (site.settings.contains("raft.site"))
@@ -331,7 +331,7 @@ class TopologyValidator {
       std::map<Port, ErrorValue> taken;
       const std::vector<PortAssignment> assignments = host_ports(topology_, host.name);
       for (const PortAssignment& assignment : assignments) {
-        const auto [other, is_new] = taken.emplace(assignment.port, assignment.service);
+        const auto [other, is_new] = taken.emplace(assignment.port, assignment.service_name);
         if (!is_new)
           add_error(assignment.yaml_path, errors::TopologyPortTaken{.port = assignment.port, .host = host.name, .owner = other->second});
       }
@@ -339,14 +339,14 @@ class TopologyValidator {
   }
 
   const Topology& topology_;
-  const YamlErrors parse_errors_;  // errors from reading the file
-  YamlErrors& errors_;
+  const YamlErrorCollector parse_errors_;  // errors from reading the file
+  YamlErrorCollector& errors_;
   std::map<std::string, std::string> virtual_addresses_;  // the place of the load balancer that has each
 };
 
 }  // namespace
 
-void validate_topology(const Topology& topology, YamlErrors& errors) {
+void validate_topology(const Topology& topology, YamlErrorCollector& errors) {
   TopologyValidator(topology, errors).run();
 }
 

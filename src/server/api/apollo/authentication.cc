@@ -27,7 +27,7 @@ std::unexpected<Error> reject_signature(service::ServiceContext& services, const
                                         std::string_view environment) {
   // As it was sent, in the path of a read or the query of a poll. Its spelling here would show that it exists.
   const std::string app_id =
-      request.route.contains("{app}") ? request.path_params.at(1) : request.query("appId").value_or("");
+      request.route_pattern.contains("{app}") ? request.path_params.at(1) : request.query_param("appId").value_or("");
   auto rejection =
       fail(Code::unauthenticated, fmt::format("The signature is missing or wrong. Set an access key of {} in {} as "
                                               "apollo.access-key.secret, and compare the clocks",
@@ -63,7 +63,7 @@ SignerCandidates find_signer_candidates(const service::ServiceContext& services,
 const AccessKey* find_signer(const http::Request& request, std::span<const AccessKey* const> keys, Timestamp now) {
   if (keys.empty()) return nullptr;
   const std::string_view authorization = request.header("Authorization");
-  const auto targets = candidate_signed_targets(request, request.route.starts_with("/apollo/{") ? 2 : 0);
+  const auto targets = candidate_signed_targets(request, request.route_pattern.starts_with("/apollo/{") ? 2 : 0);
   return identity::find_signing_key({.timestamp = request.header("Timestamp"),
                                 .signature = authorization.substr(authorization.rfind(':') + 1),
                                 .targets = targets},
@@ -75,7 +75,7 @@ Result<service::SessionPtr> open_signer_session(service::ServiceContext& service
                                               Timestamp now) {
   Result<service::SessionPtr> session;
   if (signer != nullptr) {
-    session = services.sessions.open(services.user_directory, *signer, request.remote_address, now);
+    session = services.sessions.get_or_create(services.user_directory, *signer, request.remote_address, now);
   } else if (allows_anonymous) {
     TRY(session, open_session(services, request, {}, now));
   }
@@ -91,13 +91,13 @@ Result<service::SessionPtr> open_signer_session(service::ServiceContext& service
 InstanceIdentity identify_apollo_instance(const http::Request& request, const identity::Caller& caller,
                                     std::string_view application) {
   const bool has_parameters = request.target.contains("ip=") || request.target.contains("label=");
-  const std::string ip = has_parameters ? request.query("ip").value_or("") : "";
-  const std::string label = has_parameters ? request.query("label").value_or("") : "";
+  const std::string ip = has_parameters ? request.query_param("ip").value_or("") : "";
+  const std::string label = has_parameters ? request.query_param("label").value_or("") : "";
   InstanceIdentity instance =
       make_instance_identity(request.header("X-Config-Instance"), label.empty() ? request.header("X-Config-Labels") : label,
                parse_ip(ip) ? ip : request.remote_address);
   instance.application.clear();  // a long poll has no labels, and must get the same gray releases
-  service::assign_application(instance, caller, application);
+  service::assign_instance_application(instance, caller, application);
   return instance;
 }
 
@@ -135,7 +135,7 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
                                      service::SessionPtr session, std::string_view environment,
                                      std::string_view application) {
   service::RequestContext ctx = make_unauthenticated_context(services, request);
-  TRY(ctx.caller, session->caller(services.user_directory, services.clock.wall_time()));
+  TRY(ctx.caller, session->resolve_caller(services.user_directory, services.clock.wall_time()));
   ctx.session = std::move(session);
   if (equals_ignore_case(application, kNoAppIdPlaceholder)) application = services.user_directory->policy().shared_application;
   ctx.instance = identify_apollo_instance(request, *ctx.caller, application);
@@ -147,8 +147,8 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
   return ctx;
 }
 
-InstanceIdentity make_polling_instance(const http::Request& request, InstanceIdentity instance) {
-  if (request.query("ip").value_or("").empty()) {
+InstanceIdentity identify_polling_instance(const http::Request& request, InstanceIdentity instance) {
+  if (request.query_param("ip").value_or("").empty()) {
     instance.visibility = InstanceIdentity::GrayVisibility::any;
   } else if (instance.labels.empty()) {
     instance.visibility = InstanceIdentity::GrayVisibility::unlabelled;

@@ -35,7 +35,7 @@ Result<service::RequestContext> authorize_client(service::ServiceContext& servic
 
 // The instance of a long poll; `instance` is that of its call. Clients omit some parameters there, so this instance matches
 // more gray releases: it must not miss a change.
-InstanceIdentity make_polling_instance(const http::Request& request, InstanceIdentity instance);
+InstanceIdentity identify_polling_instance(const http::Request& request, InstanceIdentity instance);
 
 // Whether the caller also gets the configs of the shared application.
 bool can_read_shared_application(const service::ServiceContext& services, const identity::Caller& caller, std::string_view environment);

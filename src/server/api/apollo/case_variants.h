@@ -11,6 +11,6 @@ namespace cc::api::apollo {
 
 // The spellings of `text` that follow `prefix` in the key of a config or tombstone; at most 8, in order of key. Only
 // ASCII letters have two cases. It usually takes one to three searches, however many configs the folder has.
-std::vector<std::string> find_case_variants(const view::View& view, std::string_view prefix, std::string_view text);
+std::vector<std::string> find_case_variants(const view::ConfigView& view, std::string_view prefix, std::string_view text);
 
 }  // namespace cc::api::apollo

@@ -37,7 +37,7 @@ bool has_release_key(ResponseForm form) {
 // The namespace that a path names.
 struct NamespaceSelection {
   SearchScope scope;
-  Namespace name;
+  NamespaceName name;
   NamespaceReleases published;
   std::string release_key;  // of `published`
 };
@@ -47,7 +47,7 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
                                  const http::Request& request, const std::string& application) {
   const std::string& environment = request.path_params.at(0);
   const std::string data_center =
-      request.target.contains("dataCenter=") ? request.query("dataCenter").value_or("") : "";
+      request.target.contains("dataCenter=") ? request.query_param("dataCenter").value_or("") : "";
   const bool include_shared = can_read_shared_application(services, *ctx.caller, environment);
   const auto count_changes = [&](std::string_view application_name) {
     return services.view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), environment, application_name));
@@ -60,8 +60,8 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
 
   auto selected = std::make_shared<NamespaceSelection>();
   selected->scope = make_search_scope(environment, application, request.path_params.at(2), data_center);
-  selected->name = Namespace::parse(request.path_params.at(3));
-  selected->published = find_namespace(services, selected->scope, selected->name, include_shared);
+  selected->name = NamespaceName::parse(request.path_params.at(3));
+  selected->published = find_namespace_releases(services, selected->scope, selected->name, include_shared);
   const auto& [own, shared] = selected->published;
   selected->release_key = make_release_key(own, shared);
   std::size_t bytes = sizeof(NamespaceSelection) + (1 + selected->name.config_names.size()) * name.size();
@@ -75,12 +75,12 @@ NamespaceCache::Ptr select_namespace(const service::ServiceContext& services, Na
 void record_reads(service::ServiceContext& services, const http::Request& request, const service::RequestContext& ctx,
                   const NamespaceReleases& found) {
   for (const ReleasePtr* const release : {&found.application_release, &found.shared_release}) {
-    if (!*release || !service::should_record_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
+    if (!*release || !service::should_record_instance_read(services, service::get_reader_id(ctx), service::hash_instance(ctx.instance),
                                            (*release)->address_text, (*release)->revision, services.clock.wall_time()))
       continue;
     service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
     requester.polls_without_ip = !is_java_client(request);
-    service::record_read(services, requester, **release, request.query("releaseKey").value_or("").empty());
+    service::record_instance_read(services, requester, **release, request.query_param("releaseKey").value_or("").empty());
   }
 }
 
@@ -99,8 +99,8 @@ struct BodyInputs {
   std::string_view release_key;
 };
 
-service::ResponseKey make_cache_key(const BodyInputs& inputs) {
-  service::ResponseKey key(inputs.form == ResponseForm::configs       ? "apollo configs"
+service::ResponseCacheKey make_cache_key(const BodyInputs& inputs) {
+  service::ResponseCacheKey key(inputs.form == ResponseForm::configs       ? "apollo configs"
                          : inputs.form == ResponseForm::incremental ? "apollo incremental"
                          : inputs.form == ResponseForm::json        ? "apollo json"
                                                            : "apollo properties");
@@ -115,7 +115,7 @@ Task<Result<std::vector<service::FlatConfigPtr>>> load_parsed_configs(service::S
   std::vector<service::FlatConfigPtr> configs;
   if (inputs.is_text) co_return configs;
   for (const ReleasePtr& release : to_merge_order(inputs.served)) {
-    CO_TRY(service::FlatConfigPtr config, co_await services.flat_cache.get(services, ctx, release));
+    CO_TRY(service::FlatConfigPtr config, co_await services.flat_config_cache.get_or_parse(services, ctx, release));
     configs.push_back(std::move(config));
   }
   co_return configs;
@@ -128,7 +128,7 @@ std::string format_namespace_members(const BodyInputs& inputs) {
 
 std::string render_body(const service::RequestContext& ctx, const BodyInputs& inputs,
                     const std::vector<service::FlatConfigPtr>& configs) {
-  FlatKeys keys = merge_items(configs);
+  FlatKeyValues keys = merge_items(configs);
   if (inputs.is_text)
     keys.push_back({"content", service::reveal_content(ctx, inputs.served.application_release ? *inputs.served.application_release : *inputs.served.shared_release)});
   if (inputs.form == ResponseForm::properties) return format_properties(keys);
@@ -182,7 +182,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   const std::string release_key = form == ResponseForm::incremental      ? make_incremental_release_key(served)
                                   : served == selected->published ? selected->release_key
                                                                  : make_release_key(served.application_release, served.shared_release);
-  if (has_release_key(form) && request.target.contains("releaseKey=") && request.query("releaseKey") == release_key)
+  if (has_release_key(form) && request.target.contains("releaseKey=") && request.query_param("releaseKey") == release_key)
     co_return http::Response(304);
 
   const BodyInputs inputs{.form = form,
@@ -195,13 +195,13 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   http::Response response(200);
   mark_untrusted_content(response, media_type(form == ResponseForm::properties ? Format::text : Format::json));
   if (form == ResponseForm::incremental && !inputs.is_text) {
-    const std::string client_release_key = request.query("releaseKey").value_or("");
+    const std::string client_release_key = request.query_param("releaseKey").value_or("");
     const std::string members = fmt::format(R"({},"releaseKey":"{}")", format_namespace_members(inputs), release_key);
     std::optional<CachedBodySpec> changes = co_await build_incremental_body(
         services, inputs.served, {.owner = ctx.owner(), .instance = ctx.instance, .release_key = client_release_key, .common_json_members = members});
     if (changes) co_return co_await make_cached_response(services, request, std::move(response), *std::move(changes));
   }
-  service::ResponseKey key = make_cache_key(inputs);
+  service::ResponseCacheKey key = make_cache_key(inputs);
   if (try_set_cached_body(services, request, key, response)) co_return response;
   CO_TRY(const auto configs, co_await load_parsed_configs(services, ctx, inputs));
   std::uint64_t cost = 0;
@@ -210,7 +210,7 @@ Task<Result<http::Response>> read_namespace(service::ServiceContext& services, N
   for (const service::FlatConfigPtr& config : configs)
     cost = std::max<std::uint64_t>(cost, config->memory_bytes / 2);
   co_return co_await make_cached_response(services, request, std::move(response),
-                                     {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = cost, .build = [&] {
+                                     {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = cost, .build_body = [&] {
                                         return render_body(ctx, inputs, configs);
                                       }});
 }

@@ -49,7 +49,7 @@ TEST(ApolloConfigs, AreSentAgainWhenADeletionMakesAnotherOneOfTheSameRevisionEff
   const auto published = api.post("/v1/configs", R"({"configs": [
     {"key": "dev/shop/default/application.yaml", "content": "a: all\n"},
     {"key": "dev/shop/north/application.yaml", "content": "a: north\n"}]})");
-  ASSERT_EQ(published.status, 200u) << published.bytes();
+  ASSERT_EQ(published.status, 200u) << published.body();
   const std::string target = "/apollo/dev/configs/shop/north/application";
   const auto first = native::json_body(api.get(target));
   EXPECT_EQ(first.at("configurations").at("a"), "north");

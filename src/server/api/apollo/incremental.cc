@@ -46,8 +46,8 @@ struct BaseCandidate {
 
 // Empty if the key is malformed. The result refers to `parts`.
 std::vector<BaseCandidate> base_candidates(const std::vector<std::string_view>& parts,
-                                           const std::vector<ReleasePtr>& served) {
-  if (parts.size() > served.size()) return {};
+                                           const std::vector<ReleasePtr>& served_releases) {
+  if (parts.size() > served_releases.size()) return {};
   std::vector<BaseCandidate> candidates;
   for (std::size_t part = 0; part < parts.size(); ++part) {
     const auto fields = split(parts[part], '-');
@@ -58,10 +58,10 @@ std::vector<BaseCandidate> base_candidates(const std::vector<std::string_view>& 
       return content_fingerprint(base) == fingerprint;
     };
     // A single part can be of either config: the other one has been published since.
-    for (std::size_t config = part; config <= part + served.size() - parts.size(); ++config)
+    for (std::size_t config = part; config <= part + served_releases.size() - parts.size(); ++config)
       candidates.push_back({.part = part,
                             .fingerprint = fields[2],
-                            .query = {.address = served[config]->address, .release_number = *version, .matches = matches}});
+                            .query = {.address = served_releases[config]->address, .release_number = *version, .predicate = matches}});
   }
   return candidates;
 }
@@ -71,7 +71,7 @@ std::vector<BaseCandidate> resolve_bases_in_view(const service::ServiceContext& 
                                               std::vector<BaseCandidate> candidates) {
   std::set<std::size_t> found;
   for (BaseCandidate& candidate : candidates) {
-    candidate.in_view = service::find_base_in_view(services, instance, candidate.query);
+    candidate.in_view = service::find_delta_base_in_view(services, instance, candidate.query);
     if (candidate.in_view) found.insert(candidate.part);
   }
   std::erase_if(candidates, [&](const BaseCandidate& candidate) { return !candidate.in_view && found.contains(candidate.part); });
@@ -79,9 +79,9 @@ std::vector<BaseCandidate> resolve_bases_in_view(const service::ServiceContext& 
 }
 
 // Has no text that a client could vary without losing its base: comparing is expensive.
-service::ResponseKey make_comparison_key(const std::vector<BaseCandidate>& candidates, const NamespaceReleases& served) {
-  service::ResponseKey key("apollo comparison");
-  key.add_source(served.application_release.get()).add_source(served.shared_release.get());
+service::ResponseCacheKey make_comparison_key(const std::vector<BaseCandidate>& candidates, const NamespaceReleases& served_releases) {
+  service::ResponseCacheKey key("apollo comparison");
+  key.add_source(served_releases.application_release.get()).add_source(served_releases.shared_release.get());
   // A base in the view can be a gray release, which other instances must not find.
   for (const BaseCandidate& candidate : candidates)
     key.add_parameter(std::to_string(candidate.part))
@@ -95,33 +95,33 @@ std::vector<ReleasePtr> find_bases(const service::SharedDependencies& node, cons
   std::vector<ReleasePtr> bases(candidates.back().part + 1);
   for (const BaseCandidate& candidate : candidates) {
     if (!bases[candidate.part])
-      bases[candidate.part] = candidate.in_view ? candidate.in_view : service::find_base_in_history(node, candidate.query);
+      bases[candidate.part] = candidate.in_view ? candidate.in_view : service::find_delta_base_in_history(node, candidate.query);
   }
   return bases;
 }
 
 // The keys that a client has with these releases. The first release has priority.
-Result<FlatKeys> merge_namespace_keys(const std::vector<ReleasePtr>& releases) {
-  FlatKeys keys;
+Result<FlatKeyValues> merge_namespace_keys(const std::vector<ReleasePtr>& releases) {
+  FlatKeyValues keys;
   for (const ReleasePtr& release : std::views::reverse(releases)) {
-    TRY(const FlatDocuments documents, flatten(release->format, service::content_if_public(*release)));
+    TRY(const FlatDocuments documents, flatten_config(release->format, service::content_if_public(*release)));
     merge_keys(keys, documents, service::kDefaultProfiles);
   }
   return keys;
 }
 
-boost::json::array configuration_changes(const FlatKeys& before, const FlatKeys& after) {
+boost::json::array configuration_changes(const FlatKeyValues& before, const FlatKeyValues& after) {
   constexpr std::string_view kType = "configurationChangeType";
   std::unordered_map<std::string_view, std::string_view> remaining;
-  for (const FlatKey& entry : before)
+  for (const FlatKeyValue& entry : before)
     remaining.emplace(entry.key, entry.value);
   boost::json::array changes;
-  for (const FlatKey& entry : after) {
+  for (const FlatKeyValue& entry : after) {
     const auto old = remaining.extract(entry.key);
     if (old && old.mapped() == entry.value) continue;
     changes.push_back({{"key", entry.key}, {"newValue", entry.value}, {kType, old ? "MODIFIED" : "ADDED"}});
   }
-  for (const FlatKey& entry : before) {
+  for (const FlatKeyValue& entry : before) {
     if (remaining.contains(entry.key)) changes.push_back({{"key", entry.key}, {kType, "DELETED"}});
   }
   return changes;
@@ -129,12 +129,12 @@ boost::json::array configuration_changes(const FlatKeys& before, const FlatKeys&
 
 // The list of changes as JSON; empty if they do not pay.
 Result<service::CachedResponse> compare_namespaces(const std::vector<ReleasePtr>& bases,
-                                               const std::vector<ReleasePtr>& served) {
-  TRY(const FlatKeys before, merge_namespace_keys(bases));
-  TRY(const FlatKeys after, merge_namespace_keys(served));
+                                               const std::vector<ReleasePtr>& served_releases) {
+  TRY(const FlatKeyValues before, merge_namespace_keys(bases));
+  TRY(const FlatKeyValues after, merge_namespace_keys(served_releases));
   std::string changes = boost::json::serialize(configuration_changes(before, after));
   std::size_t total_bytes = 0;
-  for (const FlatKey& entry : after)
+  for (const FlatKeyValue& entry : after)
     total_bytes += entry.key.size() + entry.value.size();
   if (!service::is_delta_worthwhile(changes.size(), total_bytes)) return service::CachedResponse{};
   return service::CachedResponse{.bytes = std::move(changes)};
@@ -142,20 +142,20 @@ Result<service::CachedResponse> compare_namespaces(const std::vector<ReleasePtr>
 
 }  // namespace
 
-std::string make_incremental_release_key(const NamespaceReleases& served) {
+std::string make_incremental_release_key(const NamespaceReleases& served_releases) {
   std::string key;
-  for (const ReleasePtr& release : existing_releases(served)) {
+  for (const ReleasePtr& release : existing_releases(served_releases)) {
     // A hash of a secret would be in the logs of proxies.
-    if (release->secret || release->is_revealed) return make_release_key(served.application_release, served.shared_release);
+    if (release->secret || release->is_revealed) return make_release_key(served_releases.application_release, served_releases.shared_release);
     key += fmt::format("{}r{}-v{}-{}", key.empty() ? "" : "+", release->revision, release->number,
                        content_fingerprint(*release));
   }
   return key;
 }
 
-Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services, const NamespaceReleases& served,
+Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceContext& services, const NamespaceReleases& served_releases,
                                                  const IncrementalRequest& request) {
-  const std::vector<ReleasePtr> releases = existing_releases(served);
+  const std::vector<ReleasePtr> releases = existing_releases(served_releases);
   std::size_t size = 0;
   for (const ReleasePtr& release : releases) {
     if (!service::allows_delta(services, *release)) co_return std::nullopt;
@@ -166,7 +166,7 @@ Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceConte
       resolve_bases_in_view(services, request.instance, base_candidates(split(request.release_key, '+'), releases));
   if (candidates.empty()) co_return std::nullopt;
 
-  const service::ResponseKey key = make_comparison_key(candidates, served);
+  const service::ResponseCacheKey key = make_comparison_key(candidates, served_releases);
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
     const std::vector<ReleasePtr> bases = find_bases(services, candidates);
     if (std::ranges::any_of(bases, std::logical_not())) return service::CachedResponse{};
@@ -175,10 +175,10 @@ Task<std::optional<CachedBodySpec>> build_incremental_body(service::ServiceConte
   const auto cached = co_await service::get_or_build_response(services, request.owner, key, service::kLargeResponseBytes, build);
   if (!cached || (*cached)->bytes.empty()) co_return std::nullopt;
 
-  CachedBodySpec body{.cache_key = service::ResponseKey("apollo changes"),
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey("apollo changes"),
                   .owner = request.owner,
                   .estimated_bytes = (*cached)->bytes.size(),
-                  .build = [common_json_members = std::string(request.common_json_members), changes = *cached] {
+                  .build_body = [common_json_members = std::string(request.common_json_members), changes = *cached] {
                     return fmt::format(R"({{{},"configSyncType":"IncrementalSync","configurationChanges":{}}})",
                                        common_json_members, changes->bytes);
                   }};

@@ -11,11 +11,11 @@ namespace cc::api::apollo {
 namespace {
 
 // Clients parse a namespace such as rules.yaml themselves. They use all its documents, and the last one wins.
-FlatKeys merge_text_namespace(const service::PropertySources& sources) {
+FlatKeyValues merge_text_namespace(const service::PropertySources& sources) {
   FlatDocuments unconditional;
   for (const service::PropertySource& source : std::views::reverse(sources))
     unconditional.push_back({.keys = source.document->keys});
-  FlatKeys keys;
+  FlatKeyValues keys;
   merge_keys(keys, unconditional, service::kDefaultProfiles);
   return keys;
 }
@@ -25,29 +25,29 @@ FlatKeys merge_text_namespace(const service::PropertySources& sources) {
 Task<Result<service::ClientSources>> select_namespace_sources(service::ServiceContext& services, const service::RequestContext& ctx,
                                                               const contract::ExplainKeyRequest& request) {
   const SearchScope scope = make_search_scope(request.environment, request.application, request.cluster, request.data_center);
-  const Namespace name = Namespace::parse(request.apollo_namespace);
+  const NamespaceName name = NamespaceName::parse(request.apollo_namespace);
   const bool include_shared = can_read_shared_application(services, *ctx.caller, request.environment);
-  const NamespaceReleases served = resolve_gray_releases(find_namespace(services, scope, name, include_shared), ctx.instance);
+  const NamespaceReleases served = resolve_gray_releases(find_namespace_releases(services, scope, name, include_shared), ctx.instance);
 
   service::ClientSources found;
-  found.is_shared_hidden = !include_shared && !services.user_directory->policy().shared_application.empty() &&
+  found.has_hidden_shared_configs = !include_shared && !services.user_directory->policy().shared_application.empty() &&
                        !(served.application_release && name.is_text) &&
                        source_applications(services, scope, name, true) != source_applications(services, scope, name, false);
   std::vector<service::FlatConfigPtr> configs;
   for (const ReleasePtr& release : to_merge_order(served)) {
-    CO_TRY(service::FlatConfigPtr config, co_await service::inspect_config(services, ctx, release));
+    CO_TRY(service::FlatConfigPtr config, co_await service::load_config_for_display(services, ctx, release));
     configs.push_back(std::move(config));
   }
   for (const service::FlatConfigPtr& config : std::views::reverse(configs)) {
     for (const FlatDocument& document : std::views::reverse(config->documents)) {
-      if (name.is_text || should_merge(document, service::kDefaultProfiles))
+      if (name.is_text || should_merge_document(document, service::kDefaultProfiles))
         found.sources.push_back({.config = config, .document = &document, .name = config->release->address_text});
     }
   }
   if (name.is_text) {
-    found.merge = [sources = found.sources] { return merge_text_namespace(sources); };
+    found.merge_keys = [sources = found.sources] { return merge_text_namespace(sources); };
   } else {
-    found.merge = [parsed = std::move(configs)] { return merge_items(parsed); };
+    found.merge_keys = [parsed = std::move(configs)] { return merge_items(parsed); };
   }
   co_return found;
 }

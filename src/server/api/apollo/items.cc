@@ -18,9 +18,9 @@ namespace {
 
 constexpr std::string_view kTextItem = "content";
 
-std::map<std::string, std::string> items_by_key(FlatKeys items) {
+std::map<std::string, std::string> items_by_key(FlatKeyValues items) {
   std::map<std::string, std::string> by_key;
-  for (FlatKey& item : items)
+  for (FlatKeyValue& item : items)
     by_key.emplace(std::move(item.key), std::move(item.value));
   return by_key;
 }
@@ -28,34 +28,34 @@ std::map<std::string, std::string> items_by_key(FlatKeys items) {
 Result<std::string> edit_text(const NamespaceContent& content, const ItemChange& change, bool exists) {
   const std::string text = content.text.value_or("");
   if (change.kind == ItemChange::Kind::remove) {
-    const KeyCopy removed{.target_document = 0, .target_key = change.key, .source_key = std::nullopt};
+    const KeyCopySpec removed{.target_document_index = 0, .target_key = change.key, .source_key = std::nullopt};
     return copy_keys(content.format, text, text, {&removed, 1});
   }
-  // Unlike set_value(), it also replaces a key that has several lines.
-  if (exists && content.format == Format::properties) return set_key(content.format, text, 0, change.key, change.value);
-  return set_value(content.format, text, change.key, change.value, /*may_add=*/true);
+  // Unlike set_config_value(), it also replaces a key that has several lines.
+  if (exists && content.format == Format::properties) return set_document_value(content.format, text, 0, change.key, change.value);
+  return set_config_value(content.format, text, change.key, change.value, /*may_add=*/true);
 }
 
 }  // namespace
 
 Error item_not_found_error(std::string_view key) {
-  return {Code::not_found, fmt::format("there is no item {} in this namespace", quote(key))};
+  return {Code::not_found, fmt::format("there is no item {} in this namespace", quote_for_message(key))};
 }
 
-const FlatKey* find_item(const FlatKeys& items, std::string_view key) {
-  auto it = std::ranges::find(items, key, &FlatKey::key);
+const FlatKeyValue* find_item(const FlatKeyValues& items, std::string_view key) {
+  auto it = std::ranges::find(items, key, &FlatKeyValue::key);
   if (it == items.end())
-    it = std::ranges::find_if(items, [&](const FlatKey& item) { return equals_ignore_case(item.key, key); });
+    it = std::ranges::find_if(items, [&](const FlatKeyValue& item) { return equals_ignore_case(item.key, key); });
   return it == items.end() ? nullptr : &*it;
 }
 
-Result<FlatKeys> extract_items(const NamespaceContent& content) {
-  if (!content.text) return FlatKeys{};
-  if (content.is_text) return FlatKeys{{.key = std::string(kTextItem), .value = *content.text}};
-  if (auto valid = check_format(content.format, *content.text); !valid)
+Result<FlatKeyValues> extract_items(const NamespaceContent& content) {
+  if (!content.text) return FlatKeyValues{};
+  if (content.is_text) return FlatKeyValues{{.key = std::string(kTextItem), .value = *content.text}};
+  if (auto valid = validate_syntax(content.format, *content.text); !valid)
     return fail(std::move(valid).error().with_context("the draft is not valid; correct or discard it"));
-  TRY(const FlatDocuments documents, flatten(content.format, *content.text));
-  FlatKeys items;
+  TRY(const FlatDocuments documents, flatten_config(content.format, *content.text));
+  FlatKeyValues items;
   merge_keys(items, documents, service::kDefaultProfiles);
   return items;
 }
@@ -66,13 +66,13 @@ Result<std::string> apply_item_change(const NamespaceContent& content, ItemChang
     return fail(Code::invalid_argument,
                 "this namespace is one text: set its item \"content\", or delete it with config-center delete");
   }
-  TRY(FlatKeys items, extract_items(content));
-  if (const FlatKey* const item = find_item(items, change.key)) change.key = item->key;
+  TRY(FlatKeyValues items, extract_items(content));
+  if (const FlatKeyValue* const item = find_item(items, change.key)) change.key = item->key;
   auto expected = items_by_key(std::move(items));
   const bool exists = expected.contains(change.key);
   if (exists && change.kind == create) {
     return fail(Code::invalid_argument,
-                fmt::format("the item {} exists already: update it with PUT", quote(change.key)));
+                fmt::format("the item {} exists already: update it with PUT", quote_for_message(change.key)));
   }
   if (!exists && (change.kind == update || change.kind == remove)) return fail(item_not_found_error(change.key));
   if (content.is_text) return change.value;
@@ -90,7 +90,7 @@ Result<std::string> apply_item_change(const NamespaceContent& content, ItemChang
   return fail(Code::invalid_argument,
               fmt::format("the item {} cannot be changed alone in this {} config: send the whole text, with "
                           "config-center draft save or PUT /v1/drafts",
-                          quote(change.key), to_string(content.format)));
+                          quote_for_message(change.key), to_string(content.format)));
 }
 
 }  // namespace cc::api::apollo

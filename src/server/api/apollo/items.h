@@ -12,13 +12,13 @@
 namespace cc::api::apollo {
 
 struct NamespaceContent {
-  bool is_text = false;  // Namespace::is_text: the only item is `content`
+  bool is_text = false;  // NamespaceName::is_text: the only item is `content`
   Format format = Format::properties;
   std::optional<std::string> text;  // absent: there is neither a config nor a draft
 };
 
 // The items, as a client of Apollo gets them. invalid_argument if the text is not valid in its format.
-Result<FlatKeys> extract_items(const NamespaceContent& content);
+Result<FlatKeyValues> extract_items(const NamespaceContent& content);
 
 struct ItemChange {
   enum class Kind { create, update, create_or_update, remove } kind = Kind::create;
@@ -31,6 +31,6 @@ Result<std::string> apply_item_change(const NamespaceContent& content, ItemChang
 // The error for a missing item.
 Error item_not_found_error(std::string_view key);
 // The item with this key, or else the first whose key differs only in upper and lower case; or null.
-const FlatKey* find_item(const FlatKeys& items, std::string_view key);
+const FlatKeyValue* find_item(const FlatKeyValues& items, std::string_view key);
 
 }  // namespace cc::api::apollo

@@ -36,7 +36,7 @@ TEST(ApolloItems, RefuseAChangeAfterWhichClientsWouldGetSomethingElse) {
 
 TEST(ApolloItems, OfATextAreOnlyItsContent) {
   const NamespaceContent text{.is_text = true, .format = Format::yaml, .text = "a: 1\n"};
-  EXPECT_EQ(extract_items(text), (FlatKeys{{"content", "a: 1\n"}}));
+  EXPECT_EQ(extract_items(text), (FlatKeyValues{{"content", "a: 1\n"}}));
   EXPECT_EQ(apply_item_change(text, {ItemKind::update, "content", "b: 2\n"}), "b: 2\n");
   EXPECT_FALSE(apply_item_change(text, {ItemKind::create_or_update, "a", "2"}));
   EXPECT_FALSE(apply_item_change(text, {ItemKind::remove, "content", ""}));

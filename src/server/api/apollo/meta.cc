@@ -23,16 +23,16 @@ http::Response config_services_response(const http::Request& request) {
                                               {"instanceId", url.origin.substr(url.origin.find("//") + 2)},
                                               {"homepageUrl", url.to_string().append(base)}});
   }
-  return http::Response::json(200, boost::json::serialize(services)).header("Cache-Control", "no-store");
+  return http::Response::json(200, boost::json::serialize(services)).add_header("Cache-Control", "no-store");
 }
 
 }  // namespace
 
 void add_meta_routes(http::Router& router, const RoutePrefix& prefix) {
   for (const char* path : {"/services/config", "/services/config/", "/incremental/services/config"})
-    prefix.add_route(router, path, [](http::Request& request) { return make_ready_response(config_services_response(request)); });
+    prefix.add_route(router, path, [](http::Request& request) { return make_ready_task(config_services_response(request)); });
   for (const char* other : {"/services/admin", "/services/meta"})
-    prefix.add_route(router, other, [](http::Request&) { return make_ready_response(http::Response::json(200, "[]")); });
+    prefix.add_route(router, other, [](http::Request&) { return make_ready_task(http::Response::json(200, "[]")); });
 }
 
 void add_routes(http::Router& router, service::ServiceContext& services, const RoutePrefix& prefix) {

@@ -16,21 +16,21 @@
 namespace cc::api::apollo {
 namespace {
 
-NamespaceLocation make_location(const view::View& view, std::string_view prefix, std::string_view spelling, const Namespace& name) {
+NamespaceLocation make_location(const view::ConfigView& view, std::string_view prefix, std::string_view spelling, const NamespaceName& name) {
   NamespaceLocation location;
   std::string& address = location.address_stem;
   address.reserve(prefix.size() + name.config_names.front().size());
   const std::size_t size = address.append(prefix).append(spelling).size();
   for (std::size_t i = 0; i < name.config_names.size(); ++i) {
-    location.configs[i] = view.find_packed(address.append(name.config_names[i], name.name.size()));
-    if (location.configs[i] != nullptr && location.configs[i]->is_from_apollo()) location.is_from_apollo = true;
+    location.releases[i] = view.find_packed(address.append(name.config_names[i], name.name.size()));
+    if (location.releases[i] != nullptr && location.releases[i]->is_from_apollo()) location.is_from_apollo = true;
     address.resize(size);
   }
   return location;
 }
 
 // `prefix`: of one cluster. Returns whether the namespace is published in the client's spelling.
-bool add_locations(const view::View& view, std::string_view prefix, const Namespace& name, std::vector<NamespaceLocation>& locations) {
+bool add_locations(const view::ConfigView& view, std::string_view prefix, const NamespaceName& name, std::vector<NamespaceLocation>& locations) {
   if (locations.emplace_back(make_location(view, prefix, name.name, name)).first_published() != nullptr) return true;
   for (std::string& spelling : find_case_variants(view, prefix, name.is_text ? name.name : name.name + '.')) {
     spelling.resize(name.name.size());
@@ -43,7 +43,7 @@ bool add_locations(const view::View& view, std::string_view prefix, const Namesp
 void separate_imported(std::vector<NamespaceLocation>& locations) {
   if (std::ranges::none_of(locations, &NamespaceLocation::is_from_apollo)) return;
   for (NamespaceLocation& location : locations) {
-    location.configs = {location.configs.front()};
+    location.releases = {location.releases.front()};
     location.is_from_apollo = true;
   }
 }
@@ -59,7 +59,7 @@ SearchScope make_search_scope(std::string_view environment, std::string_view app
           .clusters = service::cluster_search_order(named)};
 }
 
-std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope, const Namespace& name,
+std::vector<std::string> source_applications(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name,
                                          bool include_shared) {
   std::vector<std::string> applications;
   if (!equals_ignore_case(scope.application, kNoAppIdPlaceholder)) applications.push_back(scope.application);
@@ -82,19 +82,19 @@ std::string find_application_ignoring_case(const service::ServiceContext& servic
 
 bool can_read_application(const service::ServiceContext& services, const service::SessionPtr& session,
                        std::string_view environment, std::string_view application) {
-  const auto& caller = session->caller(services.user_directory, services.clock.wall_time());
+  const auto& caller = session->resolve_caller(services.user_directory, services.clock.wall_time());
   return caller && (*caller)->has_permission(Permission::read, environment, application);
 }
 
 const view::PackedRelease* NamespaceLocation::first_published() const {
-  for (const view::PackedRelease* const release : configs) {
+  for (const view::PackedRelease* const release : releases) {
     if (release != nullptr && !release->deleted()) return release;
   }
   return nullptr;
 }
 
-std::vector<NamespaceLocation> find_locations(const view::View& view, const SearchScope& scope, std::string_view application,
-                                   const Namespace& name) {
+std::vector<NamespaceLocation> find_namespace_locations(const view::ConfigView& view, const SearchScope& scope, std::string_view application,
+                                   const NamespaceName& name) {
   std::vector<NamespaceLocation> locations;
   locations.reserve(scope.clusters.size());
   for (const std::string& cluster : scope.clusters) {
@@ -110,11 +110,11 @@ std::vector<NamespaceLocation> find_locations(const view::View& view, const Sear
   return locations;
 }
 
-std::vector<NamespaceLocation> find_all_locations(const service::ServiceContext& services, const SearchScope& scope, const Namespace& name,
+std::vector<NamespaceLocation> find_all_namespace_locations(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name,
                                        bool include_shared) {
   std::vector<NamespaceLocation> locations;
   for (const std::string& application : source_applications(services, scope, name, include_shared)) {
-    std::vector<NamespaceLocation> more = find_locations(services.view, scope, application, name);
+    std::vector<NamespaceLocation> more = find_namespace_locations(services.view, scope, application, name);
     if (locations.empty()) {
       locations = std::move(more);
     } else {
@@ -124,25 +124,25 @@ std::vector<NamespaceLocation> find_all_locations(const service::ServiceContext&
   return locations;
 }
 
-std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations, const Namespace& name) {
+std::vector<const view::PackedRelease*> select_served_releases(const std::vector<NamespaceLocation>& locations, const NamespaceName& name) {
   std::vector<const view::PackedRelease*> served;
   for (const NamespaceLocation& location : locations) {
     const view::PackedRelease* const release = location.first_published();
     if (release == nullptr) continue;
-    if (served.empty() || split_address(served.back()->address()).application != split_address(release->address()).application)
+    if (served.empty() || split_config_address(served.back()->address()).application != split_config_address(release->address()).application)
       served.push_back(release);
     if (name.is_text) break;  // text is replaced by the application's own; keys are merged
   }
   return served;
 }
 
-NamespaceReleases find_namespace(const service::ServiceContext& services, const SearchScope& scope, const Namespace& name, bool include_shared) {
+NamespaceReleases find_namespace_releases(const service::ServiceContext& services, const SearchScope& scope, const NamespaceName& name, bool include_shared) {
   NamespaceReleases found;
   // A name with '/' must not lead to another application.
   if (scope.environment.contains('/') || scope.application.contains('/')) return found;
   for (const view::PackedRelease* const release :
-       select_served_releases(find_all_locations(services, scope, name, include_shared), name)) {
-    const bool is_own = split_address(release->address()).application == scope.application;
+       select_served_releases(find_all_namespace_locations(services, scope, name, include_shared), name)) {
+    const bool is_own = split_config_address(release->address()).application == scope.application;
     (is_own ? found.application_release : found.shared_release) = services.view.find(release->address());
   }
   return found;
@@ -165,8 +165,8 @@ std::vector<ReleasePtr> to_merge_order(const NamespaceReleases& source) {
   return releases;
 }
 
-FlatKeys merge_items(std::span<const service::FlatConfigPtr> configs) {
-  FlatKeys keys;
+FlatKeyValues merge_items(std::span<const service::FlatConfigPtr> configs) {
+  FlatKeyValues keys;
   for (const service::FlatConfigPtr& config : configs)
     merge_keys(keys, config->documents, service::kDefaultProfiles);
   return keys;

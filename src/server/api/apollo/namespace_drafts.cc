@@ -41,20 +41,20 @@ ConfigAddress make_config_address(const NamespaceAddress& address, std::string n
 }
 
 // Absent for a config that clients of Apollo cannot name.
-std::optional<Namespace> config_to_namespace(std::string_view config) {
+std::optional<NamespaceName> config_to_namespace(std::string_view config) {
   for (const std::string_view name : {config, config.substr(0, config.rfind('.'))}) {
-    Namespace candidate = Namespace::parse(name);
+    NamespaceName candidate = NamespaceName::parse(name);
     if (std::ranges::find(candidate.config_names, config) != candidate.config_names.end()) return candidate;
   }
   return std::nullopt;
 }
 
 // `default`, and the other clusters in which the application has had a config.
-std::vector<std::string> clusters_with_configs(const view::View& view, const NamespaceAddress& address) {
+std::vector<std::string> clusters_with_configs(const view::ConfigView& view, const NamespaceAddress& address) {
   const std::string prefix = fmt::format("{}/{}/", address.environment, address.application);
   std::vector<std::string> clusters{std::string(service::kDefaultCluster)};
   for (std::string_view config_address = view.lower_bound_address(prefix); config_address.starts_with(prefix);) {
-    const std::string_view cluster = split_address(config_address).cluster;
+    const std::string_view cluster = split_config_address(config_address).cluster;
     if (cluster != service::kDefaultCluster) clusters.emplace_back(cluster);
     config_address = view.lower_bound_address(fmt::format("{}{}0", prefix, cluster));  // '0' follows '/'
   }
@@ -65,7 +65,7 @@ bool is_public_namespace(const service::ServiceContext& services, const service:
   if (address.application == services.user_directory->policy().shared_application) return true;
   const SearchScope scope = make_search_scope(address.environment, kNoAppIdPlaceholder, address.cluster, {});
   const bool include_shared = can_read_shared_application(services, *ctx.caller, address.environment);
-  return std::ranges::any_of(find_all_locations(services, scope, address.name, include_shared), &NamespaceLocation::first_published);
+  return std::ranges::any_of(find_all_namespace_locations(services, scope, address.name, include_shared), &NamespaceLocation::first_published);
 }
 
 // The pipeline of its owner would otherwise make an override, and reach no other application.
@@ -94,7 +94,7 @@ Task<Result<>> try_save_item(service::ServiceContext& services, const service::R
                                        {.address = before.config_address,
                                         .content = std::move(text),
                                         .format = before.content.format,
-                                        .expected = service::ExpectedRevision(before.draft_revision),
+                                        .expected_revision = service::ExpectedRevision(before.draft_revision),
                                         .base_release = before.base_release,
                                         .allow_empty = change.kind == ItemChange::Kind::remove}));
   co_return Result<>{};
@@ -103,11 +103,11 @@ Task<Result<>> try_save_item(service::ServiceContext& services, const service::R
 }  // namespace
 
 Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                Permission permission, AuditAction action, std::string name,
+                                                Permission permission, AuditAction action, std::string environment_name,
                                                 std::string application) {
-  CO_TRYV(validate_name(name, "environment", services.limits.max_name_bytes));
+  CO_TRYV(validate_name(environment_name, "environment", services.limits.max_name_bytes));
   if (!application.empty()) CO_TRYV(validate_name(application, "application", services.limits.max_name_bytes));
-  std::vector<std::string> names = environment_candidates(name);
+  std::vector<std::string> names = environment_candidates(environment_name);
   const std::string last = names.back();
   std::erase_if(names, [&](const auto& candidate) { return !ctx.caller->has_permission_anywhere(permission, candidate, application); });
   if (names.empty()) {
@@ -121,7 +121,7 @@ Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceCont
     if (std::ranges::find(existing, candidate, &Environment::name) != existing.end()) co_return std::move(candidate);
   }
   co_return fail(Code::invalid_argument,
-                 fmt::format("there is no environment {}; see config-center env list", quote(name)));
+                 fmt::format("there is no environment {}; see config-center env list", quote_for_message(environment_name)));
 }
 
 std::string resolve_application(const service::ServiceContext& services, const service::RequestContext& ctx, Permission permission,
@@ -137,7 +137,7 @@ std::string resolve_application(const service::ServiceContext& services, const s
   return app_id;
 }
 
-Task<Result<NamespaceAddress>> resolve_address(service::ServiceContext& services, const service::RequestContext& ctx,
+Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext& services, const service::RequestContext& ctx,
                                             NamespaceAddress requested) {
   NamespaceAddress address = std::move(requested);
   CO_TRYV(validate_name(address.cluster, "cluster", services.limits.max_name_bytes));
@@ -159,9 +159,9 @@ Task<Result<NamespaceAddress>> resolve_address(service::ServiceContext& services
                    .application = address.application,
                    .clusters = clusters_with_configs(services.view, address)};
   all_clusters.clusters.insert(all_clusters.clusters.begin(), address.cluster);
-  const std::vector<NamespaceLocation> locations = find_locations(services.view, all_clusters, address.application, address.name);
+  const std::vector<NamespaceLocation> locations = find_namespace_locations(services.view, all_clusters, address.application, address.name);
   const auto first = std::ranges::find_if(locations, &NamespaceLocation::first_published);
-  if (first != locations.end()) address.name.set_spelling(split_address(first->address_stem).name);
+  if (first != locations.end()) address.name.set_name_case(split_config_address(first->address_stem).name);
   if (locations.front().is_from_apollo) address.name.config_names.resize(1);
   address.exists_in_application = first != locations.end() || address.name.name == "application";
   address.is_public = is_public_namespace(services, ctx, address);
@@ -171,7 +171,7 @@ Task<Result<NamespaceAddress>> resolve_address(service::ServiceContext& services
 ReleasePtr find_published_release(const service::ServiceContext& services, const NamespaceAddress& address) {
   const SearchScope scope{
       .environment = address.environment, .application = address.application, .clusters = {address.cluster}};
-  const ReleasePtr found = find_namespace(services, scope, address.name, /*include_shared=*/false).application_release;
+  const ReleasePtr found = find_namespace_releases(services, scope, address.name, /*include_shared=*/false).application_release;
   return found && found->address.cluster == address.cluster ? service::with_encrypted_values(found) : nullptr;
 }
 
@@ -206,7 +206,7 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
     found.draft_revision = draft->revision;
     found.base_release = draft->base_release;
     found.author = std::move(draft->author);
-    found.modified_at = draft->time;
+    found.modified_at = draft->saved_at;
     co_return found;
   }
   if (draft.error().code != Code::not_found) co_return fail(std::move(draft).error());
@@ -217,7 +217,7 @@ Task<Result<NamespaceDraft>> read_namespace_draft(service::ServiceContext& servi
   found.content.text = service::reveal_content(ctx, *published);
   found.base_release = published->number;
   found.author = published->author;
-  found.modified_at = published->time;
+  found.modified_at = published->published_at;
   co_return found;
 }
 
@@ -246,7 +246,7 @@ Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services,
                                         .content = exists ? service::read_for_validation(ctx, *published) : std::string(),
                                         .format = exists ? published->format : Format::properties,
                                         .comment = std::move(comment),
-                                        .expected = service::ExpectedRevision(exists ? published->revision : 0),
+                                        .expected_revision = service::ExpectedRevision(exists ? published->revision : 0),
                                         .force = true,
                                         .via_compat_protocol = true});
   }
@@ -257,9 +257,9 @@ Task<Result<ReleaseNumber>> publish_namespace(service::ServiceContext& services,
 
 Task<Result<>> roll_back_release(service::ServiceContext& services, const service::RequestContext& ctx, std::string environment,
                                  Revision revision) {
-  CO_TRY(const auto changes, co_await service::read_revision(services, ctx, revision));
+  CO_TRY(const auto changes, co_await service::list_revision_changes(services, ctx, revision));
   const state::ConfigChange& change = changes.front();
-  const ConfigAddress config_address = ConfigAddress::from_parts(split_address(change.release.address_text));
+  const ConfigAddress config_address = ConfigAddress::from_parts(split_config_address(change.release.address_text));
   const auto reject = [&](std::string_view reason) {
     return fail(Code::invalid_argument,
                 fmt::format("release {} {}: choose a config and a release with config-center rollback", revision, reason));
@@ -280,13 +280,13 @@ Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::Ser
       .environment = cluster.environment, .application = cluster.application, .cluster = cluster.cluster};
   CO_TRY(const auto configs, co_await service::list_configs(services, ctx, filter, {.limit = kMaxConfigs}));
   CO_TRY(const auto drafts, co_await service::list_drafts(services, ctx, filter, {.limit = kMaxConfigs}));
-  if (!configs.next.empty() || !drafts.next.empty()) {
+  if (!configs.next_cursor.empty() || !drafts.next_cursor.empty()) {
     co_return fail(Code::invalid_argument,
                    fmt::format("the cluster has more than {} configs: list them with GET /v1/configs", kMaxConfigs));
   }
-  std::map<std::string, Namespace> by_name;
+  std::map<std::string, NamespaceName> by_name;
   const auto add = [&](std::string_view config_address) {
-    if (const auto candidate = config_to_namespace(split_address(config_address).name)) by_name.emplace(candidate->name, *candidate);
+    if (const auto candidate = config_to_namespace(split_config_address(config_address).name)) by_name.emplace(candidate->name, *candidate);
   };
   for (const state::ConfigSearchResult& config : configs.items)
     add(config.address_text);
@@ -295,9 +295,9 @@ Task<Result<std::vector<NamespaceAddress>>> list_cluster_namespaces(service::Ser
   if (cluster.cluster_exists) {
     constexpr std::size_t kMaxInApplication = 10 * kMaxConfigs;
     const std::string prefix = fmt::format("{}/{}/", cluster.environment, cluster.application);
-    for (const view::PackedReleasePtr& release : services.view.list(prefix, {}, kMaxInApplication)) {
+    for (const view::PackedReleasePtr& release : services.view.list_by_prefix(prefix, {}, kMaxInApplication)) {
       if (by_name.size() < kMaxConfigs) add(release->address());
-      if (release->is_from_apollo()) by_name.try_emplace("application", Namespace::parse("application"));
+      if (release->is_from_apollo()) by_name.try_emplace("application", NamespaceName::parse("application"));
     }
   }
   std::vector<NamespaceAddress> addresses;

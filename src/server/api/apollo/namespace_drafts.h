@@ -18,8 +18,8 @@ namespace cc::api::apollo {
 
 struct NamespaceAddress {
   std::string environment, application, cluster;
-  Namespace name;
-  // Set by resolve_address():
+  NamespaceName name;
+  // Set by resolve_namespace_address():
   bool cluster_exists = false;        // the cluster exists
   bool exists_in_application = false;  // the namespace is `application`, or is published in one of the clusters
   bool is_public = false;          // the shared application has it, as far as the caller may know
@@ -32,7 +32,7 @@ struct NamespaceAddress {
 // caller who lacks `permission` for the application, or for all applications if it is empty. invalid_argument if there
 // is no such environment.
 Task<Result<std::string>> resolve_and_authorize_environment(service::ServiceContext& services, const service::RequestContext& ctx,
-                                                Permission permission, AuditAction action, std::string name,
+                                                Permission permission, AuditAction action, std::string environment_name,
                                                 std::string application);
 
 // `app_id`, or the application that it means in other upper and lower case, if the caller has the permission for that.
@@ -42,7 +42,7 @@ std::string resolve_application(const service::ServiceContext& services, const s
 // All functions below require that resolve_and_authorize_environment() has accepted the caller.
 
 // The address as its cluster and its namespace, if it has one, are spelled here.
-Task<Result<NamespaceAddress>> resolve_address(service::ServiceContext& services, const service::RequestContext& ctx,
+Task<Result<NamespaceAddress>> resolve_namespace_address(service::ServiceContext& services, const service::RequestContext& ctx,
                                             NamespaceAddress requested);
 
 // The published config of the namespace in exactly this cluster, with its encrypted values as published; or null.

@@ -35,7 +35,7 @@ constexpr std::chrono::seconds kRenotifyDelay{5};
 
 Revision latest_revision(const NamespaceLocation& location, const InstanceIdentity& instance) {
   Revision latest = 0;
-  for (const view::PackedRelease* const release : location.configs) {
+  for (const view::PackedRelease* const release : location.releases) {
     if (release != nullptr) latest = std::max(latest, view::effective_revision(*release, instance));
   }
   return latest;
@@ -45,8 +45,8 @@ Revision latest_revision(const NamespaceLocation& location, const InstanceIdenti
 // the permissions are checked.
 SearchScope poll_scope(const http::Request& request) {
   return make_search_scope(request.path_params.at(0),
-                  request.path_params.size() > 1 ? request.path_params[1] : request.query("appId").value_or(""),
-                  request.query("cluster").value_or(""), request.query("dataCenter").value_or(""));
+                  request.path_params.size() > 1 ? request.path_params[1] : request.query_param("appId").value_or(""),
+                  request.query_param("cluster").value_or(""), request.query_param("dataCenter").value_or(""));
 }
 
 // A notification ID that is newer than all nodes comes from another server, or from before a restore.
@@ -68,12 +68,12 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
     Revision latest = 0;
     bool is_published = false;
     json::object details;
-    for (const NamespaceLocation& location : find_all_locations(services, scope, entry.name, include_shared)) {
+    for (const NamespaceLocation& location : find_all_namespace_locations(services, scope, entry.name, include_shared)) {
       const Revision revision = latest_revision(location, instance);
       if (revision == 0) continue;
       latest = std::max(latest, revision);
       is_published = is_published || location.first_published() != nullptr;
-      const AddressParts parts = split_address(location.address_stem);
+      const ConfigAddressParts parts = split_config_address(location.address_stem);
       details[fmt::format("{}+{}+{}", parts.application, parts.cluster, entry.name.name)] = revision;
     }
     if ((latest <= seen && !(renotify && is_published)) || (seen == 0 && !is_published)) continue;
@@ -84,7 +84,7 @@ std::optional<http::Response> build_notifications(const service::ServiceContext&
                     {"messages", json::object{{"details", std::move(details)}}}});
   }
   if (notifications.empty()) return std::nullopt;
-  const bool is_single = !request.route.ends_with("/v2");
+  const bool is_single = !request.route_pattern.ends_with("/v2");
   return http::Response::json(200, json::serialize(is_single ? notifications.front() : json::value(std::move(notifications))));
 }
 
@@ -111,7 +111,7 @@ void record_poll(service::ServiceContext& services, const http::Request& request
   // The clients without an address in their polls take an ID only after they have read.
   const bool is_notification = poll.instance.visibility != InstanceIdentity::GrayVisibility::any;
   for (const PolledConfig& entry : configs)
-    poll.instance_wait.add(services, requester, entry.address, {.known_revision = entry.after, .is_notification = is_notification});
+    poll.instance_wait.track(services, requester, entry.address, {.known_revision = entry.after, .is_notification = is_notification});
   poll.is_java = is_java_client(request);
 }
 
@@ -126,13 +126,13 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
   TRY(const std::vector<WatchedNamespace> watched, parse_watched_namespaces(request));
   if (scope.application.empty()) return fail(Code::invalid_argument, "appId is missing");
   TRY(const service::RequestContext ctx, authorize_client(services, request, poll.session, scope.environment, scope.application));
-  poll.instance = make_polling_instance(request, ctx.instance);
+  poll.instance = identify_polling_instance(request, ctx.instance);
   poll.include_shared = can_read_shared_application(services, *ctx.caller, scope.environment);
   const Revision latest = services.view.revision();
   std::vector<PolledConfig> configs;
   for (const WatchedNamespace& entry : watched) {
     poll.latest_id = std::max(poll.latest_id, entry.notification_id);
-    std::vector<NamespaceLocation> locations = find_all_locations(services, scope, entry.name, poll.include_shared);
+    std::vector<NamespaceLocation> locations = find_all_namespace_locations(services, scope, entry.name, poll.include_shared);
     for (const view::PackedRelease* const release : select_served_releases(locations, entry.name))
       configs.push_back({.address = std::string(release->address()), .after = entry.notification_id});
     for (NamespaceLocation& location : locations) {
@@ -149,7 +149,7 @@ Result<Poll> prepare_poll(service::ServiceContext& services, http::Request& requ
 // Since when the client may have missed a read; nothing if it has not.
 std::optional<Timestamp> unread_since(const service::ServiceContext& services, service::Watch& watch, bool is_java) {
   if (watch.instance().visibility == InstanceIdentity::GrayVisibility::any) return std::nullopt;
-  const std::optional<Timestamp> since = watch.instance_wait().unread_since(is_java);
+  const std::optional<Timestamp> since = watch.instance_wait().notification_unread_since(is_java);
   return since && services.clock.wall_time() - *since < service::kRenotifyWindow ? since : std::nullopt;
 }
 
@@ -165,17 +165,17 @@ std::optional<Timestamp> unread_since(const service::ServiceContext& services, s
 [[gnu::noinline]] std::optional<Task<http::Response>> try_respond(service::ServiceContext& services, const http::Request& request,
                                                                 service::Watch& watch, bool include_shared, bool is_java,
                                                                 SteadyTime& wake, SteadyTime deadline) {
-  if (watch.error()) return make_ready_response(spring_error_response(services, *watch.error(), request));
-  if (watch.is_stopping()) return make_ready_response(http::Response(304));
+  if (watch.error()) return make_ready_task(spring_error_response(services, *watch.error(), request));
+  if (watch.is_stopping()) return make_ready_task(http::Response(304));
   const bool is_due = services.clock.now() >= wake;
   const bool renotify = is_due && unread_since(services, watch, is_java);
   if (auto notifications = build_notifications(services, request, include_shared, watch.instance(), renotify))
     return respond_after_propagation(services, *std::move(notifications));
   if (is_due && std::exchange(wake, deadline) != deadline) return std::nullopt;
   // The time is up, or the change was to another config whose name has the same prefix.
-  const auto changes = watch.changes(1);
-  if (changes.releases.empty()) return make_ready_response(http::Response(304));
-  watch.advance(changes.revision);
+  const auto changes = watch.collect_changes(1);
+  if (changes.releases.empty()) return make_ready_task(http::Response(304));
+  watch.advance_to(changes.revision);
   return std::nullopt;
 }
 
@@ -206,7 +206,7 @@ Task<http::Response> catch_up_and_wait(service::ServiceContext& services, http::
 }
 
 Task<http::Response> start_poll(service::ServiceContext& services, http::Request& request, Result<Poll> poll) {
-  if (!poll && poll.error().code != Code::exhausted) return make_ready_response(spring_error_response(services, poll.error(), request));
+  if (!poll && poll.error().code != Code::exhausted) return make_ready_task(spring_error_response(services, poll.error(), request));
   const SteadyTime deadline = request.start_long_poll(services.clock.now() + kMaxPollTimeout);
   if (!poll) return throttle(services);
   poll->deadline = deadline;

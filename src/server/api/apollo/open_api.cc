@@ -37,7 +37,7 @@ using OpenApiResult = Task<Result<json::value>>;
 
 Result<json::object> parse_body_object(const OpenApiRequest& request) {
   constexpr std::size_t kMaxEscape = 6;  // \u003d
-  const Limits& limits = request.services.limits;
+  const SizeLimits& limits = request.services.limits;
   TRY(json::value body, parse_json(request.http.body, {.max_bytes = kMaxEscape * (limits.max_content_bytes + limits.max_comment_bytes)}));
   if (!body.is_object()) return fail(Code::invalid_argument, "the body must be a JSON object");
   return std::move(body.get_object());
@@ -58,7 +58,7 @@ bool has_true_member(const json::object& body, std::string_view name) {
 }
 
 Result<bool> parse_query_flag(const http::Request& request, std::string_view name, bool default_value) {
-  const auto text = request.query(name);
+  const auto text = request.query_param(name);
   if (!text) return default_value;
   if (equals_ignore_case(*text, "true")) return true;
   if (equals_ignore_case(*text, "false")) return false;
@@ -68,7 +68,7 @@ Result<bool> parse_query_flag(const http::Request& request, std::string_view nam
 // Clients send keys with slashes in Base64.
 Result<std::string> parse_item_key(const http::Request& request) {
   const std::string& text = request.path_params.back();
-  if (!request.route.contains("/encodedItems/")) return text;
+  if (!request.route_pattern.contains("/encodedItems/")) return text;
   auto key = from_base64(text);
   if (!key || find_invalid_utf8(*key) != std::string::npos)
     return fail(Code::invalid_argument, "the key after encodedItems must be UTF-8 in Base64");
@@ -87,7 +87,7 @@ Result<ItemChange> parse_item_change(const OpenApiRequest& request, ItemChange::
 
 // Items have no history of their own, so all have the author and the time of their draft or release.
 json::object with_author(json::object object, std::string_view author, Timestamp time) {
-  std::string text = format_time(time);
+  std::string text = format_timestamp(time);
   text.replace(text.size() - 1, 1, "+0000");  // the Java client does not read Z
   object["dataChangeCreatedBy"] = author;
   object["dataChangeLastModifiedBy"] = author;
@@ -96,13 +96,13 @@ json::object with_author(json::object object, std::string_view author, Timestamp
   return object;
 }
 
-json::object item_json(const FlatKey& item, std::string_view author, Timestamp time) {
+json::object item_json(const FlatKeyValue& item, std::string_view author, Timestamp time) {
   return with_author({{"key", item.key}, {"value", item.value}, {"type", 0}}, author, time);
 }
 
-json::array items_json(std::span<const FlatKey> items, const NamespaceDraft& source) {
+json::array items_json(std::span<const FlatKeyValue> items, const NamespaceDraft& source) {
   json::array result;
-  for (const FlatKey& item : items)
+  for (const FlatKeyValue& item : items)
     result.push_back(item_json(item, source.author, source.modified_at));
   return result;
 }
@@ -111,7 +111,7 @@ json::object address_json(const NamespaceAddress& address) {
   return {{"appId", address.application}, {"clusterName", address.cluster}, {"namespaceName", address.name.name}};
 }
 
-Task<Result<FlatKeys>> parse_items(const OpenApiRequest& request, const NamespaceContent& content) {
+Task<Result<FlatKeyValues>> parse_items(const OpenApiRequest& request, const NamespaceContent& content) {
   return service::run_on_worker(request.services, request.ctx, service::WorkKind::parse,
                             [&content](const Deadline&) { return extract_items(content); });
 }
@@ -128,12 +128,12 @@ OpenApiResult release_json(const OpenApiRequest& request, ReleasePtr release) {
     const NamespaceContent content{.is_text = request.address.name.is_text,
                                    .format = release->format,
                                    .text = service::reveal_content(request.ctx, *release)};
-    CO_TRY(const FlatKeys items, co_await parse_items(request, content));
+    CO_TRY(const FlatKeyValues items, co_await parse_items(request, content));
     json::object& configurations = out["configurations"].emplace_object();
-    for (const FlatKey& item : items)
+    for (const FlatKeyValue& item : items)
       configurations[item.key] = item.value;
   }
-  co_return with_author(std::move(out), release->author, release->time);
+  co_return with_author(std::move(out), release->author, release->published_at);
 }
 
 json::object namespace_json(const NamespaceAddress& address) {
@@ -149,28 +149,28 @@ json::object namespace_json(const NamespaceAddress& address) {
 
 struct NamespaceItems {
   NamespaceDraft source;
-  FlatKeys items;
+  FlatKeyValues items;
 };
 
 Task<Result<NamespaceItems>> read_items(const OpenApiRequest& request, const NamespaceAddress& address) {
   CO_TRY(NamespaceDraft source, co_await read_namespace_draft(request.services, request.ctx, address));
   if (!source.content.text && !address.exists_implicitly())
     co_return fail(Code::not_found, fmt::format("there is no config and no draft {}", source.config_address.to_string()));
-  CO_TRY(FlatKeys items, co_await parse_items(request, source.content));
+  CO_TRY(FlatKeyValues items, co_await parse_items(request, source.content));
   co_return NamespaceItems{.source = std::move(source), .items = std::move(items)};
 }
 
 OpenApiResult get_item(OpenApiRequest& request) {
   CO_TRY(const std::string key, parse_item_key(request.http));
   CO_TRY(const NamespaceItems found, co_await read_items(request, request.address));
-  const FlatKey* const item = find_item(found.items, key);
+  const FlatKeyValue* const item = find_item(found.items, key);
   if (item == nullptr) co_return fail(item_not_found_error(key));
   co_return item_json(*item, found.source.author, found.source.modified_at);
 }
 
 OpenApiResult list_items(OpenApiRequest& request) {
-  CO_TRY(const std::uint64_t page, parse_uint(request.http.query("page").value_or("0"), "page"));
-  CO_TRY(const std::uint64_t size, parse_uint(request.http.query("size").value_or("50"), "size"));
+  CO_TRY(const std::uint64_t page, parse_uint(request.http.query_param("page").value_or("0"), "page"));
+  CO_TRY(const std::uint64_t size, parse_uint(request.http.query_param("size").value_or("50"), "size"));
   if (size == 0) co_return fail(Code::invalid_argument, "size must be at least 1");
   CO_TRY(const NamespaceItems found, co_await read_items(request, request.address));
   const std::size_t total = found.items.size(), first = page > total / size ? total : page * size;
@@ -225,7 +225,7 @@ OpenApiResult list_namespaces(OpenApiRequest& request) {
     if (!with_items) {
       entry["items"].emplace_array();
     } else if (auto found = co_await read_items(request, address)) {
-      for (const FlatKey& item : found->items)
+      for (const FlatKeyValue& item : found->items)
         bytes += kBytesPerItem + item.key.size() + item.value.size();
       if (bytes > kMaxListedBytes)
         co_return fail(Code::invalid_argument,
@@ -289,7 +289,7 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
   std::optional<service::FreshnessProof> current;
   if (!is_read_request(http)) {
     CO_TRY(current,
-           co_await service::ensure_fresh(services, {.authorization = authorization, .client_ip = http.remote_address}));
+           co_await service::ensure_fresh_state(services, {.authorization = authorization, .client_ip = http.remote_address}));
   }
   CO_TRY(service::RequestContext ctx, authenticate(services, http, authorization));
   if (current) current->attach_to(ctx);
@@ -302,11 +302,11 @@ Task<Result<http::Response>> serve_open_api(service::ServiceContext& services, c
         resolve_application(services, request.ctx, route.permission, http.path_params.at(0), http.path_params.at(1));
     address.cluster = http.path_params.at(2);
   }
-  if (route.path.contains("{namespace}")) address.name = Namespace::parse(http.path_params.at(3));
+  if (route.path.contains("{namespace}")) address.name = NamespaceName::parse(http.path_params.at(3));
   CO_TRY(address.environment, co_await resolve_and_authorize_environment(services, request.ctx, route.permission, route.action,
                                                              http.path_params.at(0), address.application));
   if (route.path.contains("{cluster}")) {
-    CO_TRY(address, co_await resolve_address(services, request.ctx, address));
+    CO_TRY(address, co_await resolve_namespace_address(services, request.ctx, address));
   }
   CO_TRY(const json::value body, co_await route.handler(request));
   co_return body.is_null() ? http::Response(200) : http::Response::json(200, json::serialize(body));
@@ -369,7 +369,7 @@ void add_open_api_routes(http::Router& router, service::ServiceContext& services
     }
     router.add(route.method, route.path, std::move(handler));
   }
-  const auto reject = [&services](http::Request& request) { return make_ready_response(reject_unsupported_route(services, request)); };
+  const auto reject = [&services](http::Request& request) { return make_ready_task(reject_unsupported_route(services, request)); };
   for (const http::Method method : {get, put, post, delete_})
     router.add(method, "/openapi/{what...}", reject, http::HandlerCost::bounded);
   router.add(delete_, namespace_path, reject, http::HandlerCost::bounded);

@@ -19,7 +19,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view kProperties = ".properties";
-constexpr std::array<std::string_view, Namespace::kMaxConfigs> kKeyedExtensions{".properties", ".yaml", ".yml", ".json", ".toml"};
+constexpr std::array<std::string_view, NamespaceName::kMaxConfigs> kKeyedExtensions{".properties", ".yaml", ".yml", ".json", ".toml"};
 constexpr std::array<std::string_view, 5> kTextExtensions{".yaml", ".yml", ".json", ".xml", ".txt"};
 constexpr JsonLimits kQueryLimits{.max_bytes = 256u << 10, .max_values = 4000};
 
@@ -38,8 +38,8 @@ Revision parse_notification_id(const json::value* id) {
 
 }  // namespace
 
-Namespace Namespace::parse(std::string_view name) {
-  Namespace out;
+NamespaceName NamespaceName::parse(std::string_view name) {
+  NamespaceName out;
   if (ends_with_ignoring_case(name, kProperties)) name.remove_suffix(kProperties.size());
   out.name = name;
   out.is_text = std::ranges::any_of(kTextExtensions, [&](std::string_view end) { return ends_with_ignoring_case(name, end); });
@@ -52,18 +52,18 @@ Namespace Namespace::parse(std::string_view name) {
   return out;
 }
 
-void Namespace::set_spelling(std::string_view spelling) {
-  name = spelling;
+void NamespaceName::set_name_case(std::string_view cased_name) {
+  name = cased_name;
   for (std::string& config : config_names)
     config.replace(0, name.size(), name);
 }
 
 Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Request& request) {
   std::vector<WatchedNamespace> watched;
-  const std::string single_name = request.query("namespace").value_or("");
-  if (!single_name.empty() || (request.path().ends_with("/notifications") && !request.query("notifications"))) {
-    const auto id = parse_uint(request.query("notificationId").value_or(""), "notificationId");
-    watched.push_back({.name = Namespace::parse(single_name.empty() ? "application" : single_name), .notification_id = id.value_or(0)});
+  const std::string single_name = request.query_param("namespace").value_or("");
+  if (!single_name.empty() || (request.path().ends_with("/notifications") && !request.query_param("notifications"))) {
+    const auto id = parse_uint(request.query_param("notificationId").value_or(""), "notificationId");
+    watched.push_back({.name = NamespaceName::parse(single_name.empty() ? "application" : single_name), .notification_id = id.value_or(0)});
     return watched;
   }
   const auto invalid_error = [] {
@@ -71,13 +71,13 @@ Result<std::vector<WatchedNamespace>> parse_watched_namespaces(const http::Reque
                 "notifications must be a JSON list such as [{\"namespaceName\":\"application\","
                 "\"notificationId\":-1}]");
   };
-  const auto list = parse_json(request.query("notifications").value_or(""), kQueryLimits);
+  const auto list = parse_json(request.query_param("notifications").value_or(""), kQueryLimits);
   if (!list || !list->is_array()) return invalid_error();
   for (const json::value& item : list->get_array()) {
     const json::value* name = item.is_object() ? item.get_object().if_contains("namespaceName") : nullptr;
     if (name == nullptr || !name->is_string() || name->get_string().empty()) continue;
     const json::value* id = item.get_object().if_contains("notificationId");
-    watched.push_back({.name = Namespace::parse(name->get_string()),
+    watched.push_back({.name = NamespaceName::parse(name->get_string()),
                         .notification_id = parse_notification_id(id),
                         .ignores_first_response = id != nullptr && *id == json::value(0)});
   }
@@ -102,13 +102,13 @@ bool is_java_client(const http::Request& request) {
 Revision client_known_revision(const http::Request& request) {
   Revision known = 0;
   if (!request.target.contains('?')) return known;
-  const std::string release_key = request.query("releaseKey").value_or("");
+  const std::string release_key = request.query_param("releaseKey").value_or("");
   for (const std::string_view part : split(release_key, '+')) {
     if (!part.starts_with('r')) continue;
     const std::string_view revision = part.substr(1, part.find('-') - 1);
     known = std::max(known, parse_uint(revision, "releaseKey").value_or(0));
   }
-  const std::string messages = request.query("messages").value_or("");
+  const std::string messages = request.query_param("messages").value_or("");
   if (messages.empty()) return known;
   const auto parsed = parse_json(messages, kQueryLimits);
   const json::value* details = parsed && parsed->is_object() ? parsed->get_object().if_contains("details") : nullptr;
@@ -118,14 +118,14 @@ Revision client_known_revision(const http::Request& request) {
   return known;
 }
 
-std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segments) {
+std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segment_count) {
   std::vector<std::string> targets{request.target};
   std::size_t start = 0;  // after the path of the meta server
-  for (int segment = 0; segment < base_segments; ++segment)
+  for (int segment = 0; segment < base_segment_count; ++segment)
     start = std::min(request.target.find('/', start + 1), request.target.size());
   if (std::string_view(request.target).substr(start).starts_with("//")) ++start;
   if (start != 0) targets.push_back(request.target.substr(start));
-  if (request.configured_url != nullptr || request.from_trusted_proxy) {
+  if (request.configured_external_url != nullptr || request.from_trusted_proxy) {
     const std::string external_path = http::resolve_external_url(request).path;
     if (!external_path.empty()) targets.push_back(external_path + request.target);
   }

@@ -13,20 +13,20 @@
 namespace cc::api::apollo {
 
 // "application", "TEST.common", "rules.yaml".
-struct Namespace {
+struct NamespaceName {
   static constexpr std::size_t kMaxConfigs = 5;
 
   std::string name;                  // as sent by the client, without .properties
   bool is_text = false;              // rules.yaml, x.json …: a single text. Otherwise keys
   std::vector<std::string> config_names;  // possible names of the config, in order of preference
 
-  static Namespace parse(std::string_view name);
-  void set_spelling(std::string_view spelling);  // requires: it differs from `name` only in upper and lower case
+  static NamespaceName parse(std::string_view name);
+  void set_name_case(std::string_view cased_name);  // requires: it differs from `name` only in upper and lower case
 };
 
 // One namespace of a long poll.
 struct WatchedNamespace {
-  Namespace name;
+  NamespaceName name;
   Revision notification_id = 0;  // the client's notification ID; 0: none
   // ctrip-apollo starts with the ID 0 instead of -1. It does not read the namespace again after the first answer.
   bool ignores_first_response = false;
@@ -46,8 +46,8 @@ bool is_java_client(const http::Request& request);  // by its User-Agent
 Revision client_known_revision(const http::Request& request);
 
 // The request targets that the client may have signed: the target as sent; without the path of the meta server; with
-// the path of a proxy; with the escapes of the path decoded. `base_segments`: the number of path segments that belong to the
+// the path of a proxy; with the escapes of the path decoded. `base_segment_count`: the number of path segments that belong to the
 // meta server's address.
-std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segments);
+std::vector<std::string> candidate_signed_targets(const http::Request& request, int base_segment_count);
 
 }  // namespace cc::api::apollo

@@ -20,15 +20,15 @@ http::Request request_for(std::string target) {
 }
 
 TEST(ApolloNamespace, SelectsKeysOrOneText) {
-  const auto keys = Namespace::parse("TEST.common.PROPERTIES");
+  const auto keys = NamespaceName::parse("TEST.common.PROPERTIES");
   EXPECT_EQ(keys.name, "TEST.common");
   EXPECT_FALSE(keys.is_text);
   EXPECT_THAT(keys.config_names, ElementsAre("TEST.common.properties", "TEST.common.yaml", "TEST.common.yml",
                                         "TEST.common.json", "TEST.common.toml"));
-  const auto text = Namespace::parse("rules.Yaml");
+  const auto text = NamespaceName::parse("rules.Yaml");
   EXPECT_TRUE(text.is_text);
   EXPECT_THAT(text.config_names, ElementsAre("rules.Yaml"));
-  EXPECT_FALSE(Namespace::parse(".yaml").is_text);
+  EXPECT_FALSE(NamespaceName::parse(".yaml").is_text);
 }
 
 TEST(ApolloNotifications, ParsesAListOrASingleNotification) {

@@ -26,12 +26,12 @@ CachePolicy documentation_cache_policy(std::string_view path) {
 void add_directory_routes(http::Router& router, const std::string& directory, const http::Handler& index_handler) {
   router.add(http::Method::get, directory + "/", index_handler);
   router.add(http::Method::get, directory, [relative = directory.substr(directory.rfind('/') + 1) + "/"](http::Request&) {
-    return make_ready_response(http::Response(302).header("Location", relative).header("Cache-Control", "no-store"));
+    return make_ready_task(http::Response(302).add_header("Location", relative).add_header("Cache-Control", "no-store"));
   });
 }
 
 Task<http::Response> handle_missing_documentation(http::Request&) {
-  return make_ready_response(http::Response::text(404,
+  return make_ready_task(http::Response::text(404,
                                     "This build of config-center has no documentation: it was built with "
                                     "CC_CONSOLE=OFF. The pages are in the folder docs of its sources.\n"));
 }
@@ -49,8 +49,8 @@ void add_documentation_routes(http::Router& router, std::span<const EmbeddedFile
     const http::Handler handler = [&file](const http::Request& request) {
       http::Response response = file_response(request, file, documentation_cache_policy(file.path));
       // Scripts need the header for the worker of the search.
-      response.header("Content-Security-Policy", kDocumentationPolicy);
-      return make_ready_response(std::move(response));
+      response.add_header("Content-Security-Policy", kDocumentationPolicy);
+      return make_ready_task(std::move(response));
     };
     std::string path = std::string(kDocumentationRoot).append(file.path);
     if (path.ends_with(kIndexPage)) add_directory_routes(router, path.substr(0, path.size() - kIndexPage.size()), handler);

@@ -9,7 +9,7 @@
 namespace cc::api::console {
 namespace {
 
-const std::string kManual = http::encode("<h1>Manual</h1>", http::ContentEncoding::gzip);
+const std::string kManual = http::encode_content("<h1>Manual</h1>", http::ContentEncoding::gzip);
 const std::vector<EmbeddedFile> kManualFiles = {{.path = "api.html", .gzip_content = kManual, .digest = "1f2e"},
                                         {.path = "assets/javascripts/page.cf5b.js", .gzip_content = kManual, .digest = "3d4c"},
                                         {.path = "index.html", .gzip_content = kManual, .digest = "5b6a"},
@@ -34,7 +34,7 @@ TEST(Documentation, HasAStartPageInEachLanguage) {
     EXPECT_EQ(response.status, 200u) << path;
     EXPECT_EQ(response.header("Content-Type"), "text/html; charset=utf-8");
     EXPECT_EQ(response.header("Cache-Control"), "no-cache");
-    EXPECT_EQ(response.bytes(), "<h1>Manual</h1>");
+    EXPECT_EQ(response.body(), "<h1>Manual</h1>");
   }
 }
 
@@ -55,7 +55,7 @@ TEST(Documentation, Returns404ForOtherPaths) {
 TEST(Documentation, ReportsABuildWithoutDocumentation) {
   const http::Response response = get_documentation({}, "/docs/");
   EXPECT_EQ(response.status, 404u);
-  EXPECT_THAT(std::string(response.bytes()), testing::HasSubstr("has no documentation"));
+  EXPECT_THAT(std::string(response.body()), testing::HasSubstr("has no documentation"));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ bool accepts_gzip(const http::Request& request) {
 
 }  // namespace
 
-std::string_view content_type(std::string_view path) {
+std::string_view guess_content_type(std::string_view path) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 13> kTypes{{
       {".js", "text/javascript; charset=utf-8"},
       {".css", "text/css; charset=utf-8"},
@@ -42,18 +42,18 @@ std::string_view content_type(std::string_view path) {
 
 http::Response file_response(const http::Request& request, const EmbeddedFile& file, CachePolicy cache_policy) {
   http::Response response(200);
-  response.header("Content-Type", content_type(file.path))
-      .header("Cache-Control", cache_policy == CachePolicy::immutable ? "public, max-age=31536000, immutable" : "no-cache")
-      .header("ETag", http::format_etag(file.digest))
-      .header("Referrer-Policy", "same-origin");
-  if (http::if_none_match_matches(request.header("If-None-Match"), file.digest)) {
+  response.add_header("Content-Type", guess_content_type(file.path))
+      .add_header("Cache-Control", cache_policy == CachePolicy::immutable ? "public, max-age=31536000, immutable" : "no-cache")
+      .add_header("ETag", http::format_etag(file.digest))
+      .add_header("Referrer-Policy", "same-origin");
+  if (http::matches_if_none_match(request.header("If-None-Match"), file.digest)) {
     response.status = 304;
   } else if (accepts_gzip(request)) {
     // Part of the program, and never freed.
     static const auto keep = std::make_shared<const char>();
-    response.header("Vary", "Accept-Encoding").header("Content-Encoding", "gzip").shared_body(keep, file.gzip_content);
+    response.add_header("Vary", "Accept-Encoding").add_header("Content-Encoding", "gzip").set_shared_body(keep, file.gzip_content);
   } else {
-    response.body(http::decode_gzip(file.gzip_content));
+    response.set_body(http::decode_gzip(file.gzip_content));
   }
   return response;
 }

@@ -18,6 +18,6 @@ enum class CachePolicy : std::uint8_t {
 http::Response file_response(const http::Request& request, const EmbeddedFile& file, CachePolicy cache_policy);
 
 // The content type for a file name: "text/html; charset=utf-8".
-std::string_view content_type(std::string_view path);
+std::string_view guess_content_type(std::string_view path);
 
 }  // namespace cc::api::console

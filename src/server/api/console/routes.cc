@@ -47,25 +47,25 @@ http::Response page_response(const http::Request& request, const std::string& in
     to_console += "../";
   std::string page = replace_all(replace_all(index, kNonce, nonce), "\"./", to_console);
   http::Response response(200);
-  response.header("Content-Type", content_type(kIndex))
-      .header("Cache-Control", "no-store")
-      .header("Content-Security-Policy", fmt::format(kPolicy, nonce))
-      .header("Referrer-Policy", "same-origin");
+  response.add_header("Content-Type", guess_content_type(kIndex))
+      .add_header("Cache-Control", "no-store")
+      .add_header("Content-Security-Policy", fmt::format(kPolicy, nonce))
+      .add_header("Referrer-Policy", "same-origin");
   // Without TLS browsers ignore this header and show an error.
-  if (http::is_https_request(request)) response.header("Cross-Origin-Opener-Policy", "same-origin");
-  response.body(std::move(page));
+  if (http::is_https_request(request)) response.add_header("Cross-Origin-Opener-Policy", "same-origin");
+  response.set_body(std::move(page));
   return response;
 }
 
 http::Response asset_not_found_response(const http::Request& request) {
   const Error error = errors::ConsoleFileNotFound{.path = request.path()};
   http::Response response = http::Response::error(error, request.request_id);
-  response.header("Cache-Control", "no-store");  // during an upgrade another node may have a different version
+  response.add_header("Cache-Control", "no-store");  // during an upgrade another node may have a different version
   return response;
 }
 
 Task<http::Response> handle_missing_console(http::Request&) {
-  return make_ready_response(http::Response::text(404,
+  return make_ready_task(http::Response::text(404,
                                     "This build of config-center has no web console: it was built with "
                                     "CC_CONSOLE=OFF.\n/openapi.json describes the API.\n"));
 }
@@ -85,17 +85,17 @@ void add_routes(http::Router& router, std::span<const EmbeddedFile> files) {
       // A relative link needs no knowledge of the proxy, but would leave a path that has no slash at its end.
       const std::string external_path = http::resolve_external_url(request).path;
       const std::string console = external_path.empty() ? "console/" : external_path + "/console/";
-      return make_ready_response(http::Response(302).header("Location", console).header("Cache-Control", "no-store"));
+      return make_ready_task(http::Response(302).add_header("Location", console).add_header("Cache-Control", "no-store"));
     });
   }
   const auto page = [html = std::make_shared<const std::string>(http::decode_gzip(index->gzip_content))](
-                        const http::Request& request) { return make_ready_response(page_response(request, *html)); };
+                        const http::Request& request) { return make_ready_task(page_response(request, *html)); };
   router.add(Method::get, "/console/", page);
   router.add(Method::get, "/console/{path...}", [files, page](http::Request& request) {
     const std::string& path = request.path_params.front();
     const EmbeddedFile* file = path == kIndex ? nullptr : find_file(files, path);
-    if (file != nullptr) return make_ready_response(file_response(request, *file, asset_cache_policy(*file)));
-    if (path.starts_with(kAssets)) return make_ready_response(asset_not_found_response(request));
+    if (file != nullptr) return make_ready_task(file_response(request, *file, asset_cache_policy(*file)));
+    if (path.starts_with(kAssets)) return make_ready_task(asset_not_found_response(request));
     return page(request);
   });
 }

@@ -16,8 +16,8 @@ using testing::Not;
 
 constexpr std::string_view kScript = "console.log('config-center')";
 const std::string kPage =
-    http::encode(R"(<meta property="csp-nonce" nonce="@NONCE@"><style nonce="@NONCE@">)", ContentEncoding::gzip);
-const std::string kPackedScript = http::encode(kScript, ContentEncoding::gzip);
+    http::encode_content(R"(<meta property="csp-nonce" nonce="@NONCE@"><style nonce="@NONCE@">)", ContentEncoding::gzip);
+const std::string kPackedScript = http::encode_content(kScript, ContentEncoding::gzip);
 const std::vector<EmbeddedFile> kFiles = {{.path = "assets/index-Bx91.js", .gzip_content = kPackedScript, .digest = "1f2e"},
                                   {.path = "favicon.svg", .gzip_content = kPackedScript, .digest = "3d4c"},
                                   {.path = "index.html", .gzip_content = kPage, .digest = "5b6a"}};
@@ -76,7 +76,7 @@ TEST_F(ConsoleRoutes, SendsANewNonceInEachResponse) {
     const auto start = policy.find("'nonce-") + 7;
     const std::string nonce = policy.substr(start, policy.find('\'', start) - start);
     EXPECT_GE(nonce.size(), 22u) << "128 bits";
-    EXPECT_EQ(response.bytes(), "<meta property=\"csp-nonce\" nonce=\"" + nonce + "\"><style nonce=\"" + nonce + "\">");
+    EXPECT_EQ(response.body(), "<meta property=\"csp-nonce\" nonce=\"" + nonce + "\"><style nonce=\"" + nonce + "\">");
     EXPECT_THAT(policy,
                 AllOf(HasSubstr("default-src 'none'"), HasSubstr("script-src 'self';"), Not(HasSubstr("unsafe"))));
     nonces.insert(nonce);
@@ -92,14 +92,14 @@ TEST_F(ConsoleRoutes, LetsBrowsersCacheCompressedAssetsPermanently) {
   EXPECT_EQ(response.header("Content-Encoding"), "gzip");
   EXPECT_EQ(response.header("Vary"), "Accept-Encoding");
   EXPECT_EQ(response.header("Cache-Control"), "public, max-age=31536000, immutable");
-  EXPECT_EQ(response.bytes().data(), kPackedScript.data()) << "not copied";
+  EXPECT_EQ(response.body().data(), kPackedScript.data()) << "not copied";
 }
 
 TEST_F(ConsoleRoutes, DecompressesAssetsForClientsWithoutGzip) {
   for (const char* accepted : {"", "identity", "gzip;q=0, br"}) {
     const http::Response response = get("/console/assets/index-Bx91.js", {{"Accept-Encoding", accepted}});
     EXPECT_EQ(response.header("Content-Encoding"), "");
-    EXPECT_EQ(response.bytes(), kScript);
+    EXPECT_EQ(response.body(), kScript);
   }
 }
 
@@ -109,7 +109,7 @@ TEST_F(ConsoleRoutes, RequiresRevalidationOfOtherFiles) {
   EXPECT_EQ(first.header("Content-Type"), "image/svg+xml");
   const http::Response second = get("/console/favicon.svg", {{"If-None-Match", std::string(first.header("ETag"))}});
   EXPECT_EQ(second.status, 304u);
-  EXPECT_EQ(second.bytes(), "");
+  EXPECT_EQ(second.body(), "");
 }
 
 TEST_F(ConsoleRoutes, ReturnsUncached404ForAssetsOfOtherVersions) {
@@ -126,7 +126,7 @@ TEST_F(ConsoleRoutes, ReportsABuildWithoutTheConsole) {
   for (const char* path : {"/", "/console", "/console/", "/console/apps"}) {
     const http::Response response = get(without, path);
     EXPECT_EQ(response.status, 404u) << path;
-    EXPECT_THAT(std::string(response.bytes()), HasSubstr("has no web console"));
+    EXPECT_THAT(std::string(response.body()), HasSubstr("has no web console"));
   }
 }
 

@@ -28,13 +28,13 @@ std::optional<http::Response> reject_unknown_datacenter(service::ServiceContext&
   return http::Response::text(
       500, fmt::format("No path to datacenter {0}: this is {1}. If both have the same values, run: config-center "
                        "app mapping set consul-datacenter {0} {2}{3}",
-                       quote(name), fmt::join(known, ", "), kLocalDatacenter, caution));
+                       quote_for_message(name), fmt::join(known, ", "), kLocalDatacenter, caution));
 }
 
 http::Handler with_datacenter_check(service::ServiceContext& services, http::Handler handler) {
   return [&services, handler = std::move(handler)](http::Request& request) {
     auto rejection = reject_unknown_datacenter(services, request);
-    return rejection ? make_ready_response(*std::move(rejection)) : handler(request);
+    return rejection ? make_ready_task(*std::move(rejection)) : handler(request);
   };
 }
 

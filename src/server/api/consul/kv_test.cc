@@ -18,13 +18,13 @@ using testing::HasSubstr;
 
 class ConsulKv : public testing::Test {
  protected:
-  static std::string text(const http::Response& response) { return std::string(response.bytes()); }
+  static std::string text(const http::Response& response) { return std::string(response.body()); }
   static std::uint64_t index(const http::Response& response) {
     return std::stoull(std::string(response.header("X-Consul-Index")));
   }
   // The only pair of a response.
   static boost::json::object pair(const http::Response& response) {
-    return boost::json::parse(response.bytes()).as_array().at(0).as_object();
+    return boost::json::parse(response.body()).as_array().at(0).as_object();
   }
   void put(const std::string& key, const std::string& value) {
     ASSERT_EQ(text(api.put("/v1/kv/" + key, value)), "true") << key;
@@ -77,12 +77,12 @@ TEST_F(ConsulKv, AsksTheLeaderOnlyForConsistentReads) {
   group.multi_node = group.hold_barriers = true;
   for (const char* query : {"", "?raw", "?recurse", "?stale", "?stale&max_stale=1s"})
     EXPECT_EQ(api.get(std::string("/v1/kv/dev/shop/default/a") + query).status, 200u) << query;
-  EXPECT_TRUE(group.barriers.empty());
-  const auto read = api.start(Method::get, "/v1/kv/dev/shop/default/a?consistent");
-  api.node.run_until([&] { return !group.barriers.empty(); });
+  EXPECT_TRUE(group.held_barriers.empty());
+  const auto read = api.start_request(Method::get, "/v1/kv/dev/shop/default/a?consistent");
+  api.node.run_until([&] { return !group.held_barriers.empty(); });
   EXPECT_FALSE(read->done());
-  group.barriers.front()({});
-  EXPECT_EQ(read->value().status, 200u);
+  group.held_barriers.front()({});
+  EXPECT_EQ(read->wait_for_result().status, 200u);
   group.hold_barriers = false;
   group.leaderless = true;
   EXPECT_EQ(api.get("/v1/kv/dev/shop/default/a").status, 200u);
@@ -98,7 +98,7 @@ TEST_F(ConsulKv, ListsByPrefix) {
             R"(["dev/shop/default/a","dev/shop/default/b/"])");
   EXPECT_EQ(text(api.get("/v1/kv/?keys&separator=/")), R"(["dev/"])");
   EXPECT_EQ(text(api.get("/v1/kv/?keys&seperator=/")), R"(["dev/"])");
-  const auto all = boost::json::parse(api.get("/v1/kv/dev/shop/?recurse=").bytes()).as_array();
+  const auto all = boost::json::parse(api.get("/v1/kv/dev/shop/?recurse=").body()).as_array();
   ASSERT_EQ(all.size(), 3u);
   EXPECT_TRUE(all[0].at("Value").is_null());
 }
@@ -128,12 +128,12 @@ TEST_F(ConsulKv, SupportsCheckAndSet) {
 }
 
 TEST_F(ConsulKv, ReportsAWriteThatFailsBecauseOfAnotherChange) {
-  const auto schemas = api.node.context().schemas;
+  const auto schemas = api.node.services().schemas;
   log::Command command;
   command.mutable_put_schema()->set_pattern("*/*/*/*");
   command.mutable_put_schema()->set_content("{}");
   api.node.must_propose(std::move(command));
-  api.node.context().schemas = schemas;  // this thread does not have the schema yet
+  api.node.services().schemas = schemas;  // this thread does not have the schema yet
   const auto rejection = api.put("/v1/kv/dev/shop/default/a", "1");
   EXPECT_EQ(rejection.status, 503u);
   EXPECT_THAT(text(rejection), HasSubstr("try again"));
@@ -249,20 +249,20 @@ TEST_F(ConsulKv, WakesOnlyTheClientsOfAChangedKey) {
   const std::string target = "/v1/kv/dev/shop/default/a?wait=60s&index=";
   const auto seen = index(api.get("/v1/kv/dev/shop/default/a"));
   EXPECT_EQ(api.get(target + std::to_string(seen - 1)).status, 200u) << "there is something newer";
-  const auto waiting = api.start(Method::get, target + std::to_string(seen));
+  const auto waiting = api.start_request(Method::get, target + std::to_string(seen));
   put("dev/shop/default/b", "1");
   api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   put("dev/shop/default/a", "2");
-  EXPECT_EQ(pair(waiting->value()).at("Value"), "Mg==");
+  EXPECT_EQ(pair(waiting->wait_for_result()).at("Value"), "Mg==");
 
-  const auto gone = api.start(Method::get, target + std::to_string(index(api.get("/v1/kv/dev/shop/default/a"))));
+  const auto gone = api.start_request(Method::get, target + std::to_string(index(api.get("/v1/kv/dev/shop/default/a"))));
   EXPECT_EQ(text(api.send(Method::delete_, "/v1/kv/dev/shop/default/a")), "true");
-  const auto response = gone->value();
+  const auto response = gone->wait_for_result();
   EXPECT_EQ(response.status, 404u);
-  const auto comes = api.start(Method::get, target + std::to_string(index(response)));
+  const auto comes = api.start_request(Method::get, target + std::to_string(index(response)));
   put("dev/shop/default/a", "3");
-  EXPECT_EQ(comes->value().status, 200u);
+  EXPECT_EQ(comes->wait_for_result().status, 200u);
 }
 
 TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
@@ -270,11 +270,11 @@ TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
   const std::string target = "/v1/kv/dev/shop/default/a";
   const native::TestApi::Headers client{{"User-Agent", "consul-template"}, {"X-Config-Instance", "shop-1"}};
   const auto seen = index(api.get(target, client));
-  const auto waiting = api.start(Method::get, target + "?index=" + std::to_string(seen), "", client);
+  const auto waiting = api.start_request(Method::get, target + "?index=" + std::to_string(seen), "", client);
   put("dev/shop/default/a", "2");
-  EXPECT_EQ(waiting->value().status, 200u);
+  EXPECT_EQ(waiting->wait_for_result().status, 200u);
   const auto instances =
-      service::list_local_instances(*api.node.context().instances, "dev/shop/default/a", api.node.clock().wall_time());
+      service::list_local_instances(*api.node.services().instances, "dev/shop/default/a", api.node.clock().wall_time());
   ASSERT_EQ(instances.size(), 1u);
   EXPECT_EQ(instances.front().user_agent, "consul-template");
   EXPECT_EQ(instances.front().name, "shop-1");
@@ -284,12 +284,12 @@ TEST_F(ConsulKv, RecordsAWaitingClientAsTheSameInstance) {
 TEST_F(ConsulKv, WakesClientsOfAFolderForChangesInItsEnvironment) {
   put("dev/shop/default/a", "1");
   const auto seen = std::to_string(index(api.get("/v1/kv/dev/none/?recurse")));
-  const auto waiting = api.start(Method::get, "/v1/kv/dev/none/?recurse&index=" + seen);
+  const auto waiting = api.start_request(Method::get, "/v1/kv/dev/none/?recurse&index=" + seen);
   put("prod/shop/default/a", "1");
   api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   put("dev/shop/default/a", "2");
-  const auto response = waiting->value();
+  const auto response = waiting->wait_for_result();
   EXPECT_EQ(response.status, 404u);
   EXPECT_GT(index(response), std::stoull(seen));
 }
@@ -301,14 +301,14 @@ TEST_F(ConsulKv, WaitsForTheFolderItselfWhenAnAnsweredQueryIsRepeated) {
   put("dev/bank/default/a", "1");
   const std::string login = "Bearer " + token;  // the same in each request of the client
   EXPECT_EQ(api.get(target, {}, login).status, 200u);
-  const auto waiting = api.start(Method::get, target, {}, {}, login);
+  const auto waiting = api.start_request(Method::get, target, {}, {}, login);
   put("dev/bank/default/a", "2");
   api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   EXPECT_EQ(api.get(target, {{"X-Config-Instance", "shop-2"}}, login).status, 200u)
       << "another client asks for the first time";
   put("dev/shop/default/a", "2");
-  EXPECT_EQ(pair(waiting->value()).at("Value"), "Mg==");
+  EXPECT_EQ(pair(waiting->wait_for_result()).at("Value"), "Mg==");
   EXPECT_EQ(api.get(target, {}, login).status, 200u) << "the client may have lost the response";
 }
 
@@ -323,18 +323,18 @@ TEST_F(ConsulKv, ReturnsTheIndexOfTheClientAtTheEndOfAFolderWait) {
   put("dev/shop/default/a", "1");
   const auto seen = index(api.get("/v1/kv/dev/shop/?recurse"));
   put("prod/shop/default/a", "1");
-  const auto waiting = api.start(Method::get, "/v1/kv/dev/shop/?recurse&wait=1ms&index=" + std::to_string(seen));
+  const auto waiting = api.start_request(Method::get, "/v1/kv/dev/shop/?recurse&wait=1ms&index=" + std::to_string(seen));
   api.node.clock().advance(std::chrono::seconds(1));
-  EXPECT_EQ(index(waiting->value()), seen) << "else clients would take it for a change";
+  EXPECT_EQ(index(waiting->wait_for_result()), seen) << "else clients would take it for a change";
 }
 
 TEST_F(ConsulKv, ReturnsTheSameValueAfterATimeout) {
   put("dev/shop/default/a", "1");
   const auto seen = index(api.get("/v1/kv/dev/shop/default/a"));
   for (const auto after : {seen, seen + 1000}) {
-    const auto waiting = api.start(Method::get, "/v1/kv/dev/shop/default/a?wait=1ms&index=" + std::to_string(after));
+    const auto waiting = api.start_request(Method::get, "/v1/kv/dev/shop/default/a?wait=1ms&index=" + std::to_string(after));
     api.node.clock().advance(std::chrono::seconds(1));
-    const auto response = waiting->value();
+    const auto response = waiting->wait_for_result();
     EXPECT_EQ(response.status, 200u);
     EXPECT_EQ(index(response), seen);
   }

@@ -39,10 +39,10 @@ std::string value_json(const http::Request& request, const Release& release, boo
 
 Task<http::Response> cached_value_response(service::ServiceContext& services, http::Request& request, ReleasePtr release,
                                          bool pretty) {
-  CachedBodySpec body{.cache_key = service::ResponseKey(pretty ? "consul pretty value" : "consul value"),
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey(pretty ? "consul pretty value" : "consul value"),
                   .owner = application_owner(release->address),
                   .estimated_bytes = release->content.size(),
-                  .build = [&] { return value_json(request, *release, pretty); }};
+                  .build_body = [&] { return value_json(request, *release, pretty); }};
   body.cache_key.add_source(release.get());
   auto response =
       co_await make_cached_response(services, request, make_read_response(services, 200, release->revision), std::move(body));
@@ -53,12 +53,12 @@ Task<http::Response> value_response(service::ServiceContext& services, http::Req
                                   ReleasePtr release) {
   if (read_options.raw) {
     http::Response response = make_read_response(services, 200, release->revision, "text/plain");
-    response.header_lines(kSandboxHeaderLine).content(std::move(release));
-    return make_ready_response(std::move(response));
+    response.add_header_lines(kSandboxHeaderLine).set_release_body(std::move(release));
+    return make_ready_task(std::move(response));
   }
-  if (release->content.size() > service::kMaxUncachedBytes)
+  if (release->content.size() > service::kMaxUncachedResponseBytes)
     return cached_value_response(services, request, std::move(release), read_options.pretty);
-  return make_ready_response(make_read_response(services, 200, release->revision).body(value_json(request, *release, read_options.pretty)));
+  return make_ready_task(make_read_response(services, 200, release->revision).set_body(value_json(request, *release, read_options.pretty)));
 }
 
 // If no config can have this key, callers with any read permission get "not found".
@@ -66,7 +66,7 @@ Result<> authorize_read(service::ServiceContext& services, const service::Reques
   if (text.empty()) return fail(Code::invalid_argument, "Missing key name");
   if (const auto address = ConfigAddress::parse(text); address)
     return service::authorize(services, ctx, Permission::read, AuditAction::config_read, *address);
-  const AddressParts scope = split_address(text);
+  const ConfigAddressParts scope = split_config_address(text);
   return service::authorize_anywhere(services, ctx, Permission::read, AuditAction::config_read, scope.environment,
                                       scope.application);
 }
@@ -75,11 +75,11 @@ Result<> authorize_read(service::ServiceContext& services, const service::Reques
 Task<http::Response> respond_single(service::ServiceContext& services, const service::RequestContext& ctx, http::Request& request,
                                 const ReadOptions& read_options, Revision index) {
   const std::string_view key = requested_key(request);
-  if (const auto allowed = authorize_read(services, ctx, key); !allowed) return make_ready_response(error_response(allowed.error()));
+  if (const auto allowed = authorize_read(services, ctx, key); !allowed) return make_ready_task(error_response(allowed.error()));
   ReleasePtr release = services.view.find(key, ctx.instance);
-  if (!release || release->deleted) return make_ready_response(make_read_response(services, 404, index));
+  if (!release || release->deleted) return make_ready_task(make_read_response(services, 404, index));
   auto revealed = service::reveal_or_deny(services, ctx, std::move(release));
-  if (!revealed) return make_ready_response(error_response(revealed.error()));
+  if (!revealed) return make_ready_task(error_response(revealed.error()));
   services.read_counts->add((*revealed)->address.environment);
   record_instance_read(services, request, ctx, **revealed, kProtocol.name,
                 request.is_long_polling() ? ReadKind::conditional : ReadKind::infer_from_header);
@@ -106,7 +106,7 @@ Task<Result<http::Response>> stream_pairs(service::ServiceContext& services, ide
   // The memory for one chunk and the config at its end: in Base64, and twice while it is indented.
   CO_TRYV(request.reserve_response_memory(http::Chunk::kTargetBytes + max_content_bytes / 3 * (pretty ? 12 : 4)));
   const auto pairs = std::make_shared<KvPairStream>(request.secret_access_log, *releases, pretty);
-  co_return co_await http::stream_chunks(std::move(response),
+  co_return co_await http::make_chunked_response(std::move(response),
                                          [&services, owner, pairs] { return next_pairs(services, owner, pairs); });
 }
 
@@ -121,33 +121,33 @@ std::string listing_json(const http::Request& request, const std::vector<view::P
   for (bool last = false; !last;) {
     const http::Chunk chunk = pairs.next();
     json += chunk.bytes;
-    last = chunk.last;
+    last = chunk.is_last;
   }
   return json;
 }
 
 // An instance of a folder that is too large for that is still one of its configs with gray releases.
 void record_prefix_read(service::ServiceContext& services, const service::RequestContext& ctx, const http::Request& request,
-                        const service::Listing& listing) {
+                        const service::ConfigListing& listing) {
   const std::string_view prefix = requested_key(request);
-  if (!service::should_record_read(services, service::get_reader_id(ctx), ctx.instance.ring_position, prefix,
+  if (!service::should_record_instance_read(services, service::get_reader_id(ctx), ctx.instance.ring_position, prefix,
                             services.view.prefix_generation(prefix), services.clock.wall_time()))
     return;
   service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
   requester.reads_directories = true;
-  if (listing.count <= service::kMaxConfigsPerDirectory) {
-    service::record_reads(services, requester, service::list_tracked_configs(services, *ctx.caller, prefix),
+  if (listing.config_count <= service::kMaxConfigsPerDirectory) {
+    service::record_instance_reads(services, requester, service::list_tracked_configs(services, *ctx.caller, prefix),
                         !request.is_long_polling());
   } else {
     const std::size_t count = std::min(listing.gray_addresses.size(), service::kMaxConfigsPerDirectory);
-    service::record_reads(services, requester, std::span(listing.gray_addresses).first(count), !request.is_long_polling());
+    service::record_instance_reads(services, requester, std::span(listing.gray_addresses).first(count), !request.is_long_polling());
   }
 }
 
 Task<http::Response> respond_listing(service::ServiceContext& services, service::RequestContext ctx, http::Request& request, ReadOptions read_options,
                                  Revision index) {
   const std::string_view prefix = requested_key(request);
-  const service::ListingPtr listing = service::get_listing(services, ctx, prefix);
+  const service::ConfigListingPtr listing = service::get_listing(services, ctx, prefix);
   if (!read_options.keys_only && listing->content_bytes > services.limits.max_transfer_bytes) {
     co_return error_response(
         {Code::exhausted,
@@ -155,25 +155,25 @@ Task<http::Response> respond_listing(service::ServiceContext& services, service:
                      format_size(listing->content_bytes), format_size(services.limits.max_transfer_bytes)),
          boost::json::serialize(boost::json::object{{"limit_bytes", services.limits.max_transfer_bytes}})});
   }
-  const bool is_empty = listing->count == 0 && !(read_options.keys_only && prefix.empty());
+  const bool is_empty = listing->config_count == 0 && !(read_options.keys_only && prefix.empty());
   http::Response response = make_read_response(services, is_empty ? 404 : 200, index);
-  if (listing->filtered) response.header("X-Consul-Results-Filtered-By-Acls", "true");
+  if (listing->is_filtered_by_permissions) response.add_header("X-Consul-Results-Filtered-By-Acls", "true");
   if (is_empty) co_return response;
   if (!read_options.keys_only) {
     service::record_listing_read(services, ctx, *listing);
     record_prefix_read(services, ctx, request, *listing);
   }
 
-  service::ResponseKey key(read_options.keys_only ? "consul keys" : "consul values");
+  service::ResponseCacheKey key(read_options.keys_only ? "consul keys" : "consul values");
   key.add_parameter(read_options.pretty ? "pretty" : "").add_parameter(read_options.keys_only ? read_options.separator : "").add_sources(listing->cache_key);
   if (try_set_cached_body(services, request, key, response)) co_return response;
   const service::ListedReleases releases = service::get_listed_releases(services, ctx, prefix, *listing);
   const std::uint64_t bytes =
-      listing->count * service::kResponseBytesPerItem + (read_options.keys_only ? 0 : listing->content_bytes / 3 * 4);
+      listing->config_count * service::kResponseBytesPerItem + (read_options.keys_only ? 0 : listing->content_bytes / 3 * 4);
   Result<http::Response> result;
   if (read_options.keys_only || bytes < services.response_cache.max_entry_bytes() / 2) {
     result = co_await make_cached_response(services, request, std::move(response),
-                                     {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = bytes, .build = [&] {
+                                     {.cache_key = std::move(key), .owner = ctx.owner(), .estimated_bytes = bytes, .build_body = [&] {
                                         return listing_json(request, *releases, prefix, read_options);
                                       }});
   } else {
@@ -223,14 +223,14 @@ service::InstanceWait make_instance_wait(service::ServiceContext& services, cons
   service::Requester requester = make_requester(request, *ctx.caller, kProtocol.name, ctx.instance);
   requester.reads_directories = read_options.is_listing();
   const view::WatchKey watch_key{.address = std::string(requested_key(request)), .is_prefix = read_options.is_listing(), .after_revision = index};
-  wait.add(services, requester, std::span(&watch_key, 1), service::PollRequest::Kind::long_poll);
+  wait.track(services, requester, std::span(&watch_key, 1), service::PollRequest::Kind::long_poll);
   return wait;
 }
 
 Task<http::Response> respond_now(service::ServiceContext& services, http::Request& request, service::SessionPtr session,
                                 const InstanceIdentity& instance, Revision index) {
-  const auto& caller = session->caller(services.user_directory, services.clock.wall_time());
-  if (!caller) return make_ready_response(error_response(caller.error()));
+  const auto& caller = session->resolve_caller(services.user_directory, services.clock.wall_time());
+  if (!caller) return make_ready_task(error_response(caller.error()));
   service::RequestContext ctx = make_unauthenticated_context(services, request);
   ctx.caller = *caller;
   ctx.session = std::move(session);
@@ -275,7 +275,7 @@ Task<http::Response> respond_or_wait(service::ServiceContext& services, ServedQu
   }
   if (!parse_read_options(request).is_listing()) {
     if (const auto allowed = authorize_read(services, ctx, requested_key(request)); !allowed)
-      return make_ready_response(error_response(allowed.error()));
+      return make_ready_task(error_response(allowed.error()));
   } else if (!ctx.caller->has_permission_anywhere(Permission::read)) {
     return respond(services, std::move(ctx), request, services.view.revision());
   }
@@ -283,7 +283,7 @@ Task<http::Response> respond_or_wait(service::ServiceContext& services, ServedQu
   std::vector<view::WatchKey> watch_keys = make_watch_keys(served_queries, request, blocking.index);
   service::InstanceWait wait = make_instance_wait(services, ctx, request, blocking.index);
   // record_instance_read() needs these headers at the end.
-  const SteadyTime deadline = request.start_long_poll(services.clock.now() + blocking.wait, {"User-Agent", "X-Config-Instance"});
+  const SteadyTime deadline = request.start_long_poll(services.clock.now() + blocking.wait_time, {"User-Agent", "X-Config-Instance"});
   return wait_and_respond(services, served_queries, query, request, std::move(ctx.session), std::move(ctx.instance),
                          std::move(watch_keys), std::move(wait), deadline);
 }
@@ -307,14 +307,14 @@ bool is_slow_read(service::ServiceContext& services, const ServedQueryTracker& s
   // Each new separator needs the keys to be listed again.
   constexpr std::size_t kFewKeys = 128;
   const bool is_usual = read_options.separator.empty() || read_options.separator == "/";
-  if (!is_usual && service::get_listing(services, ctx, requested_key(request))->count > kFewKeys) return true;
+  if (!is_usual && service::get_listing(services, ctx, requested_key(request))->config_count > kFewKeys) return true;
   return blocking.index != 0 && !services.view.is_cheap_to_scan(make_watch_keys(served_queries, request, blocking.index));
 }
 
 }  // namespace
 
 Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTracker& served_queries, http::Request& request) {
-  if (const auto served = check_namespace(request); !served) return make_ready_response(error_response(served.error()));
+  if (const auto served = validate_namespace_parameters(request); !served) return make_ready_task(error_response(served.error()));
   const std::string authorization = extract_authorization(request);
   const std::string_view path = request.path();
   if (path.size() == request.target.size() && path.starts_with(kKvPathPrefix) && !path.contains('%')) {
@@ -327,12 +327,12 @@ Task<http::Response> handle_get(service::ServiceContext& services, ServedQueryTr
   }
   if (!request.path_params.empty()) request.path_params.front() = collapse_slashes(requested_key(request));
   auto ctx = authenticate(services, request, authorization);
-  if (!ctx) return make_ready_response(auth_error_response(ctx.error()));
+  if (!ctx) return make_ready_task(auth_error_response(ctx.error()));
   const auto blocking = parse_blocking_query(request);
-  if (!blocking) return make_ready_response(error_response(blocking.error()));
+  if (!blocking) return make_ready_task(error_response(blocking.error()));
   const auto consistency = parse_consistency(request);
-  if (!consistency) return make_ready_response(error_response(consistency.error()));
-  if (is_slow_read(services, served_queries, *ctx, request, *blocking) && request.try_defer()) return make_ready_response({});
+  if (!consistency) return make_ready_task(error_response(consistency.error()));
+  if (is_slow_read(services, served_queries, *ctx, request, *blocking) && request.try_defer_to_background()) return make_ready_task({});
   if (*consistency == Consistency::consistent)
     return catch_up_and_respond(services, served_queries, request, *std::move(ctx), *blocking);
   return respond_or_wait(services, served_queries, request, *std::move(ctx), *blocking);

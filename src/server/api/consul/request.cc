@@ -20,7 +20,7 @@ constexpr std::array<std::pair<std::string_view, double>, 7> kUnits{
 constexpr double kMaxDurationMs = 1e12;  // milliseconds; longer durations are equivalent
 
 bool has_parameter(const http::Request& request, std::string_view name) {
-  return request.query(name).has_value();
+  return request.query_param(name).has_value();
 }
 
 // The length of the digits and decimal points at the start of `text`.
@@ -37,7 +37,7 @@ bool is_kv_path(std::string_view path) {
 std::string extract_authorization(const http::Request& request) {
   std::string bearer(kBearer);
   if (request.target.contains('?')) {
-    if (const auto token = request.query("token"); token && !token->empty()) return bearer += *token;
+    if (const auto token = request.query_param("token"); token && !token->empty()) return bearer += *token;
   }
   if (const std::string_view token = trim(request.header("X-Consul-Token")); !token.empty()) return bearer += token;
   const std::string_view header = request.header("Authorization");
@@ -84,17 +84,17 @@ ReadOptions parse_read_options(const http::Request& request) {
           .raw = has_parameter(request, "raw"),
           .pretty = has_parameter(request, "pretty"),
           // Consul also accepts the spelling of its first versions.
-          .separator = request.query("separator").value_or(request.query("seperator").value_or(""))};
+          .separator = request.query_param("separator").value_or(request.query_param("seperator").value_or(""))};
 }
 
 Result<BlockingQuery> parse_blocking_query(const http::Request& request) {
-  BlockingQuery blocking{.wait = service::kMaxWait};
-  if (const auto wait = request.query("wait"); wait && !wait->empty()) {
+  BlockingQuery blocking{.wait_time = service::kMaxWatchTimeout};
+  if (const auto wait = request.query_param("wait"); wait && !wait->empty()) {
     const auto duration = parse_go_duration(*wait);
     if (!duration) return fail(Code::invalid_argument, "Invalid wait time");
-    if (duration->count() != 0) blocking.wait = std::min(blocking.wait, *duration);
+    if (duration->count() != 0) blocking.wait_time = std::min(blocking.wait_time, *duration);
   }
-  if (const auto index = request.query("index"); index && !index->empty()) {
+  if (const auto index = request.query_param("index"); index && !index->empty()) {
     const auto number = parse_uint(*index, "index");
     if (!number) return fail(Code::invalid_argument, "Invalid index");
     blocking.index = *number;
@@ -103,9 +103,9 @@ Result<BlockingQuery> parse_blocking_query(const http::Request& request) {
 }
 
 Result<Consistency> parse_consistency(const http::Request& request) {
-  const std::string limit = request.query("max_stale").value_or("");
+  const std::string limit = request.query_param("max_stale").value_or("");
   const auto max = limit.empty() ? std::optional(std::chrono::milliseconds(0)) : parse_go_duration(limit);
-  if (!max) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote(limit)));
+  if (!max) return fail(Code::invalid_argument, fmt::format("Invalid max_stale value {}", quote_for_message(limit)));
   const bool limited = max->count() != 0, stale = has_parameter(request, "stale");
   if (!has_parameter(request, "consistent")) return Consistency::local;
   if (stale || limited)
@@ -120,30 +120,30 @@ Result<> require_default_namespace(std::string_view field, std::string_view name
   return fail(Code::invalid_argument,
               fmt::format("Namespaces and partitions are not supported, and {} is {}: remove it, and choose the "
                           "environment and the application by the key",
-                          field, quote(name)));
+                          field, quote_for_message(name)));
 }
 
-Result<> check_namespace(const http::Request& request) {
+Result<> validate_namespace_parameters(const http::Request& request) {
   for (const std::string_view name : {"X-Consul-Namespace", "X-Consul-Partition"})
     TRYV(require_default_namespace(name, request.header(name)));
   if (!request.target.contains('?')) return {};
   for (const std::string_view name : {"ns", "partition"})
-    TRYV(require_default_namespace(name, request.query(name).value_or("")));
+    TRYV(require_default_namespace(name, request.query_param(name).value_or("")));
   return {};
 }
 
 Result<std::optional<std::uint64_t>> parse_uint_parameter(const http::Request& request, std::string_view name) {
-  const auto text = request.query(name);
+  const auto text = request.query_param(name);
   if (!text) return std::nullopt;
   TRY(const std::uint64_t number, parse_uint(*text, name));
   return number;
 }
 
-Result<> check_exclusive_flags(const http::Request& request, std::initializer_list<std::string_view> exclusive) {
+Result<> check_exclusive_flags(const http::Request& request, std::initializer_list<std::string_view> flag_names) {
   std::string flags;
   unsigned count = 0;
-  for (const std::string_view name : exclusive) {
-    const auto value = request.query(name);
+  for (const std::string_view name : flag_names) {
+    const auto value = request.query_param(name);
     if (!value) continue;
     flags += fmt::format("{}{}={}", count++ == 0 ? "" : "&", name, *value);
   }

@@ -38,7 +38,7 @@ ReadOptions parse_read_options(const http::Request& request);
 // How long a read waits for a change after `index`; no wait if it is 0.
 struct BlockingQuery {
   std::uint64_t index = 0;
-  std::chrono::milliseconds wait{};
+  std::chrono::milliseconds wait_time{};
 };
 Result<BlockingQuery> parse_blocking_query(const http::Request& request);
 // Consul sends all reads without ?stale to its leader. Here only those with ?consistent ask it.
@@ -53,11 +53,11 @@ Result<Consistency> parse_consistency(const http::Request& request);
 // not be taken for that of another. `field`: the parameter, header or member that has the name.
 Result<> require_default_namespace(std::string_view field, std::string_view name);
 // The same for ?ns, ?partition and their headers.
-Result<> check_namespace(const http::Request& request);
+Result<> validate_namespace_parameters(const http::Request& request);
 
 // ?name=N; nullopt when it is absent.
 Result<std::optional<std::uint64_t>> parse_uint_parameter(const http::Request& request, std::string_view name);
 // invalid_argument for more than one consistency flag, and for sessions, which are not supported.
-Result<> check_exclusive_flags(const http::Request& request, std::initializer_list<std::string_view> exclusive);
+Result<> check_exclusive_flags(const http::Request& request, std::initializer_list<std::string_view> flag_names);
 
 }  // namespace cc::api::consul

@@ -16,7 +16,7 @@ namespace cc::api::consul {
 KvPair make_kv_pair(const std::any& secret_access, const Release& release) {
   return {.key = release.address_text,
           .value = service::content_if_revealed(secret_access, release),
-          .flags = release.flags,
+          .flags = release.consul_flags,
           .create_index = release.create_revision,
           .modify_index = release.revision};
 }
@@ -46,10 +46,10 @@ void append_kv_pair(std::string& json, const KvPair& pair) {
 
 http::Chunk KvPairStream::next() {
   http::Chunk chunk;
-  if (next_ == 0) chunk.bytes = "[";
-  while (next_ < releases_.size() && chunk.bytes.size() < http::Chunk::kTargetBytes) {
-    if (next_ > 0) chunk.bytes += ',';
-    const ReleasePtr release = std::exchange(releases_[next_++], nullptr)->unpack();
+  if (next_index_ == 0) chunk.bytes = "[";
+  while (next_index_ < releases_.size() && chunk.bytes.size() < http::Chunk::kTargetBytes) {
+    if (next_index_ > 0) chunk.bytes += ',';
+    const ReleasePtr release = std::exchange(releases_[next_index_++], nullptr)->unpack();
     if (pretty_) {
       std::string json = "[";
       append_kv_pair(json, make_kv_pair(secret_access_, *release));
@@ -60,8 +60,8 @@ http::Chunk KvPairStream::next() {
       append_kv_pair(chunk.bytes, make_kv_pair(secret_access_, *release));
     }
   }
-  chunk.last = next_ == releases_.size();
-  if (chunk.last) chunk.bytes += pretty_ && !releases_.empty() ? "\n]" : "]";
+  chunk.is_last = next_index_ == releases_.size();
+  if (chunk.is_last) chunk.bytes += pretty_ && !releases_.empty() ? "\n]" : "]";
   return chunk;
 }
 
@@ -115,10 +115,10 @@ std::string indent_json(std::string_view json) {
 http::Response make_read_response(const service::ServiceContext& services, unsigned status, Revision index,
                            std::string_view content_type) {
   http::Response response(status);
-  response.header("Content-Type", content_type)
-      .header("X-Consul-Index", fmt::format_int(index).str())
-      .header("X-Consul-KnownLeader", services.cluster->is_stale() ? "false" : "true")
-      .header("X-Consul-LastContact", "0");
+  response.add_header("Content-Type", content_type)
+      .add_header("X-Consul-Index", fmt::format_int(index).str())
+      .add_header("X-Consul-KnownLeader", services.cluster->is_stale() ? "false" : "true")
+      .add_header("X-Consul-LastContact", "0");
   return response;
 }
 
@@ -131,7 +131,7 @@ http::Response error_response(const Error& error) {
   const bool denied = error.code == Code::permission_denied || error.code == Code::unauthenticated;
   http::Response response =
       http::Response::text(denied ? 403 : native.status, (denied ? "Permission denied: " : "") + error.message);
-  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
+  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.add_header("Retry-After", after);
   return response;
 }
 

@@ -38,7 +38,7 @@ class KvPairStream {
  private:
   const std::any& secret_access_;
   std::vector<view::PackedReleasePtr> releases_;
-  std::size_t next_ = 0;
+  std::size_t next_index_ = 0;
   bool pretty_;
 };
 // The keys, each cut after the first separator that follows the prefix, without duplicates. `releases` are sorted by

@@ -32,13 +32,13 @@ Task<http::Response> handle_write(service::ServiceContext& services, Options opt
                                   http::Request& request) {
   const std::string authorization = extract_authorization(request);
   const auto current =
-      co_await service::ensure_fresh(services, {.authorization = authorization, .client_ip = request.remote_address});
+      co_await service::ensure_fresh_state(services, {.authorization = authorization, .client_ip = request.remote_address});
   if (!current) co_return error_response(current.error());
   if (auto rejection = reject_unknown_datacenter(services, request)) co_return *std::move(rejection);
   auto ctx = authenticate(services, request, authorization);
   if (!ctx) co_return auth_error_response(ctx.error());
   current->attach_to(*ctx);
-  if (const auto served = check_namespace(request); !served) co_return error_response(served.error());
+  if (const auto served = validate_namespace_parameters(request); !served) co_return error_response(served.error());
   auto response = co_await handler(services, options, *std::move(ctx), request);
   if (response) co_return *std::move(response);
   // For Consul's clients 404 means a missing key; here the environment of a write is missing.
@@ -61,10 +61,10 @@ http::Handler make_write_handler(service::ServiceContext& services, Options opti
 http::Handler make_static_handler(service::ServiceContext& services, json::value (*value)(const service::ServiceContext& services)) {
   return [&services, value](http::Request& request) {
     const auto ctx = authenticate(services, request, extract_authorization(request));
-    if (!ctx) return make_ready_response(auth_error_response(ctx.error()));
+    if (!ctx) return make_ready_task(auth_error_response(ctx.error()));
     http::Response response = make_read_response(services, 200, services.view.revision());
-    response.body(json::serialize(value(services)));
-    return make_ready_response(std::move(response));
+    response.set_body(json::serialize(value(services)));
+    return make_ready_task(std::move(response));
   };
 }
 
@@ -96,15 +96,15 @@ json::value services_json(const service::ServiceContext&) {
 Task<http::Response> reject_method(http::Request& request) {
   http::Response response =
       http::Response::text(405, fmt::format("method {} not allowed", http::to_string(request.method)));
-  response.header("Allow", "OPTIONS,GET,PUT,DELETE");
-  return make_ready_response(std::move(response));
+  response.add_header("Allow", "OPTIONS,GET,PUT,DELETE");
+  return make_ready_task(std::move(response));
 }
 
 // Not 404, which clients take for a service or an object that does not exist.
 void add_unsupported_routes(http::Router& router, std::initializer_list<const char*> patterns, const char* message) {
   for (const char* pattern : patterns) {
     for (const http::Method method : {http::Method::get, http::Method::put, http::Method::post, http::Method::delete_})
-      router.add(method, pattern, [message](http::Request&) { return make_ready_response(http::Response::text(501, message)); });
+      router.add(method, pattern, [message](http::Request&) { return make_ready_task(http::Response::text(501, message)); });
   }
 }
 

@@ -14,10 +14,10 @@ ServedQueryTracker::QueryId ServedQueryTracker::compute_id(const http::Request& 
                                               request.header("X-Config-Instance"), request.target));
 }
 
-void ServedQueryTracker::add(QueryId query) {
+void ServedQueryTracker::add(QueryId query_id) {
   constexpr std::size_t kMaxEntries = 50'000;
-  if (queries_.size() >= kMaxEntries) queries_.clear();
-  queries_.insert(query);
+  if (query_ids_.size() >= kMaxEntries) query_ids_.clear();
+  query_ids_.insert(query_id);
 }
 
 }  // namespace cc::api::consul

@@ -18,11 +18,11 @@ class ServedQueryTracker {
   using QueryId = std::size_t;
   static QueryId compute_id(const http::Request& request);
 
-  void add(QueryId query);
-  bool contains(QueryId query) const { return queries_.contains(query); }
+  void add(QueryId query_id);
+  bool contains(QueryId query_id) const { return query_ids_.contains(query_id); }
 
  private:
-  std::unordered_set<QueryId> queries_;
+  std::unordered_set<QueryId> query_ids_;
 };
 
 }  // namespace cc::api::consul

@@ -76,7 +76,7 @@ Result<TxnOperation> parse_operation(const json::value& value) {
 // The published configs, with the changes of the previous operations.
 class Planner {
  public:
-  Planner(const view::View& view, const service::RequestContext& ctx, std::uint64_t max_bytes, const InstanceIdentity& instance)
+  Planner(const view::ConfigView& view, const service::RequestContext& ctx, std::uint64_t max_bytes, const InstanceIdentity& instance)
       : view_(view), ctx_(ctx), caller_(*ctx.caller), max_bytes_(max_bytes), instance_(instance) {}
 
   Result<> run(const TxnOperation& operation);
@@ -102,7 +102,7 @@ class Planner {
   Result<> remove_tree(const TxnOperation& operation);
   Result<> add_result(TxnResult result, bool with_value);
 
-  const view::View& view_;
+  const view::ConfigView& view_;
   const service::RequestContext& ctx_;
   const identity::Caller& caller_;
   const std::uint64_t max_bytes_;
@@ -116,7 +116,7 @@ TxnResult make_result(const ReleasePtr& release, const identity::Caller& caller)
   const ReleasePtr visible = service::decrypt_values_if_permitted(caller, release);
   return {.key = release->address_text,
           .value = nullptr,
-          .flags = release->flags,
+          .flags = release->consul_flags,
           .create_index = release->create_revision,
           .modify_index = release->revision,
           .is_secret = release->secret,
@@ -147,13 +147,13 @@ Result<std::vector<view::PackedReleasePtr>> Planner::list_published(const std::s
 
 void Planner::track_read(const std::string& text, bool prefix) {
   const auto known = [&](const view::WatchKey& item) { return item.is_prefix == prefix && item.address == text; };
-  if (std::ranges::any_of(plan.reads, known) || (!prefix && !ConfigAddress::parse(text))) return;
-  plan.reads.push_back({.address = text, .is_prefix = prefix, .after_revision = view_.revision()});
+  if (std::ranges::any_of(plan.read_set, known) || (!prefix && !ConfigAddress::parse(text))) return;
+  plan.read_set.push_back({.address = text, .is_prefix = prefix, .after_revision = view_.revision()});
 }
 
 // A prefix requires the permission for all keys that could begin with it.
 Result<> Planner::require(Permission permission, const std::string& key_or_prefix) {
-  const AddressParts scope = split_address(key_or_prefix);
+  const ConfigAddressParts scope = split_config_address(key_or_prefix);
   auto permitted = caller_.require_permission(permission, scope.environment, scope.application);
   if (!permitted && !plan.denial) plan.denial = TxnPlan::Denial{.permission = permission, .target = key_or_prefix};
   return permitted;
@@ -162,7 +162,7 @@ Result<> Planner::require(Permission permission, const std::string& key_or_prefi
 // Accepts a key that no config can have: it does not exist.
 Result<> Planner::require_for_key(Permission permission, const std::string& key) {
   if (key.empty()) return fail(Code::invalid_argument, "Must provide key");
-  if (caller_.has_permission(permission, ConfigAddress::from_parts(split_address(key)))) return {};
+  if (caller_.has_permission(permission, ConfigAddress::from_parts(split_config_address(key)))) return {};
   return require(permission, key);
 }
 
@@ -200,7 +200,7 @@ Result<> Planner::get_tree(const TxnOperation& operation) {
   const auto first = static_cast<std::ptrdiff_t>(plan.results.size());
   for (view::PackedReleasePtr& release : releases) {
     if (changed_.contains(release->address())) continue;
-    if (!release->secret() && !release->has_encrypted_values() && release->gray() == nullptr) {
+    if (!release->secret() && !release->has_encrypted_values() && release->gray_releases() == nullptr) {
       const Revision modified = release->revision();
       TRYV(add_result({.modify_index = modified, .packed_release = std::move(release)}, true));
       continue;
@@ -277,7 +277,7 @@ Result<> Planner::remove_tree(const TxnOperation& operation) {
   for (const view::PackedReleasePtr& release : releases) {
     const std::string text(release->address());
     changed_[text] = std::nullopt;
-    addresses_.emplace(text, ConfigAddress::from_parts(split_address(text)));
+    addresses_.emplace(text, ConfigAddress::from_parts(split_config_address(text)));
   }
   return {};
 }
@@ -304,7 +304,7 @@ TxnPlan Planner::take() {
   for (auto& [text, entry] : changed_) {
     service::WriteOperation& write = plan.writes.emplace_back();
     write.address = std::move(addresses_.at(text));
-    write.remove = !entry;
+    write.is_deletion = !entry;
     if (!entry) continue;
     if (entry->value) write.content = *entry->value;
     write.flags = entry->flags;
@@ -332,7 +332,7 @@ Result<std::vector<TxnOperation>> parse_operations(std::string_view body) {
   return operations;
 }
 
-TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::View& view, const service::RequestContext& ctx,
+TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view, const service::RequestContext& ctx,
           std::uint64_t max_bytes, const InstanceIdentity& instance) {
   Planner planner(view, ctx, max_bytes, instance);
   for (std::size_t i = 0; i < operations.size(); ++i) {
@@ -362,8 +362,8 @@ std::string render_results_json(const std::vector<TxnResult>& results) {
   return out += R"(],"Errors":null})";
 }
 
-service::ResponseKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::View& view) {
-  service::ResponseKey key("consul transaction");
+service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::ConfigView& view) {
+  service::ResponseCacheKey key("consul transaction");
   for (const TxnOperation& operation : operations)
     key.add_parameter(operation.verb).add_parameter(operation.key);
   if (plan.has_secrets) key.mark_secret();

@@ -53,7 +53,7 @@ struct TxnPlan {
   std::vector<Failure> failures;       // if there is any, the transaction is rolled back
   std::vector<TxnResult> results;          // in order of the operations
   std::vector<service::WriteOperation> writes;  // one entry for each changed config
-  std::vector<view::WatchKey> reads;   // the configs on which the plan depends, at the revision of the view
+  std::vector<view::WatchKey> read_set;   // the configs on which the plan depends, at the revision of the view
   std::uint64_t value_bytes = 0;             // of the values in the results
 };
 
@@ -61,13 +61,13 @@ struct TxnPlan {
 // caller may not do fails before it looks at a config. The values read have at most `max_bytes` in total. After the
 // trees of a transaction have covered kMaxTreeConfigs configs, another get-tree or delete-tree fails.
 inline constexpr std::size_t kMaxTreeConfigs = 10'000;
-TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::View& view, const service::RequestContext& ctx,
+TxnPlan plan_transaction(const std::vector<TxnOperation>& operations, const view::ConfigView& view, const service::RequestContext& ctx,
           std::uint64_t max_bytes, const InstanceIdentity& instance = view::kNonGrayInstance);
 
 // {"Results":[{"KV":…}],"Errors":null}, or only the failures. Any thread.
 std::string render_results_json(const std::vector<TxnResult>& results);
 // Of render_results_json(), for a transaction that writes nothing.
-service::ResponseKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::View& view);
+service::ResponseCacheKey results_cache_key(const std::vector<TxnOperation>& operations, const TxnPlan& plan, const view::ConfigView& view);
 std::string render_failures_json(const std::vector<TxnPlan::Failure>& failures);
 
 }  // namespace cc::api::consul

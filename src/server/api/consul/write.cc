@@ -31,7 +31,7 @@ constexpr int kMaxAttempts = 10;
 
 // Responds whether the change was made; false when the config differed from the expected one.
 Task<Result<http::Response>> write_single(service::ServiceContext& services, const service::RequestContext& ctx, service::WriteOperation write) {
-  const bool is_conditional = write.expected.has_value();
+  const bool is_conditional = write.expected_revision.has_value();
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
   transaction.writes.push_back(std::move(write));
@@ -50,13 +50,13 @@ Task<Result<http::Response>> write_single(service::ServiceContext& services, con
 }
 
 bool allows_empty(Options options, const http::Request& request) {
-  return options.allow_empty || request.query("empty") == "true";
+  return options.allow_empty || request.query_param("empty") == "true";
 }
 
 // A folder, or a prefix of one: nothing is stored for it, so any caller with write permission below it may create it.
 Result<> authorize_prefix_write(service::ServiceContext& services, const service::RequestContext& ctx, Permission permission,
                          AuditAction action, std::string_view text) {
-  const AddressParts scope = split_address(text);
+  const ConfigAddressParts scope = split_config_address(text);
   return service::authorize_anywhere(services, ctx, permission, action, scope.environment, scope.application);
 }
 
@@ -73,7 +73,7 @@ void audit_plan(service::ServiceContext& services, const service::RequestContext
                                : permission == Permission::reveal ? AuditAction::config_reveal
                                : permission == Permission::remove ? AuditAction::config_delete
                                                                   : AuditAction::config_publish;
-    const AddressParts scope = split_address(target);
+    const ConfigAddressParts scope = split_config_address(target);
     static_cast<void>(
         service::authorize(services, ctx, permission, action, target, scope.environment, scope.application));
   }
@@ -88,7 +88,7 @@ void record_transaction_read(service::ServiceContext& services, const service::R
     if ((result.value || result.packed_release) && (result.is_gray || !is_large) && keys.size() < service::kMaxConfigsPerDirectory)
       keys.emplace_back(result.packed_release ? result.packed_release->address() : std::string_view(result.key));
   }
-  service::record_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys, true);
+  service::record_instance_reads(services, make_requester(request, *ctx.caller, kProtocol.name, ctx.instance), keys, true);
 }
 
 // Plans with the latest data of all nodes, and commits if none of it has changed in the meantime; otherwise plans
@@ -113,7 +113,7 @@ Task<Result<TxnOutcome>> execute_transaction(service::ServiceContext& services, 
       write.allow_empty = allows_empty(options, request);
     auto change = co_await service::commit_transaction(
         services, ctx,
-        {.writes = std::move(outcome.plan.writes), .comment = "", .read_set = outcome.plan.reads, .via_compat_protocol = true});
+        {.writes = std::move(outcome.plan.writes), .comment = "", .read_set = outcome.plan.read_set, .via_compat_protocol = true});
     if (change) {
       outcome.change = *std::move(change);
       co_return outcome;
@@ -167,7 +167,7 @@ Task<Result<http::Response>> handle_put(service::ServiceContext& services, Optio
   write.content = std::move(request.body);
   write.flags = flags.value_or(0);
   write.allow_empty = allows_empty(options, request);
-  if (index) write.expected = service::ExpectedRevision(*index);
+  if (index) write.expected_revision = service::ExpectedRevision(*index);
   co_return co_await write_single(services, ctx, std::move(write));
 }
 
@@ -177,7 +177,7 @@ Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Op
   CO_TRYV(check_exclusive_flags(request, {"recurse", "cas"}));
   // Otherwise the response would be `true`, and a read of the same key would still find it.
   if (const std::string cleaned = collapse_slashes(key); cleaned != key)
-    co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote(cleaned)));
+    co_return fail(Code::invalid_argument, fmt::format("The key has an empty segment: use {}", quote_for_message(cleaned)));
   CO_TRY(const auto index, parse_uint_parameter(request, "cas"));
   if (parse_read_options(request).recurse) {
     CO_TRYV(authorize_prefix_write(services, ctx, Permission::remove, AuditAction::config_delete, key));
@@ -192,8 +192,8 @@ Task<Result<http::Response>> handle_delete(service::ServiceContext& services, Op
     CO_TRYV(authorize_prefix_write(services, ctx, Permission::remove, AuditAction::config_delete, key));
     co_return make_write_response(true);
   }
-  service::WriteOperation write{.address = *std::move(parsed), .remove = true};
-  if (index) write.expected = service::ExpectedRevision(*index);
+  service::WriteOperation write{.address = *std::move(parsed), .is_deletion = true};
+  if (index) write.expected_revision = service::ExpectedRevision(*index);
   co_return co_await write_single(services, ctx, std::move(write));
 }
 
@@ -212,15 +212,15 @@ Task<Result<http::Response>> handle_txn(service::ServiceContext& services, Optio
       outcome.change ? http::Response::json(200, "") : make_read_response(services, 200, services.view.revision());
   if (outcome.change) add_gray_releases_header(response, *outcome.change);
   const std::uint64_t bytes = outcome.plan.value_bytes + outcome.plan.results.size() * service::kResponseBytesPerItem;
-  if (!outcome.change && bytes > service::kMaxUncachedBytes) {
+  if (!outcome.change && bytes > service::kMaxUncachedResponseBytes) {
     request.response_reservation.release();  // a shared body is not counted for each request
     co_return co_await make_cached_response(
         services, request, std::move(response),
-        {.cache_key = results_cache_key(*operations, outcome.plan, services.view), .owner = ctx.owner(), .estimated_bytes = bytes, .build = [&] {
+        {.cache_key = results_cache_key(*operations, outcome.plan, services.view), .owner = ctx.owner(), .estimated_bytes = bytes, .build_body = [&] {
            return render_results_json(outcome.plan.results);
          }});
   }
-  const auto build = [&] { response.body(render_results_json(std::exchange(outcome.plan.results, {}))); };
+  const auto build = [&] { response.set_body(render_results_json(std::exchange(outcome.plan.results, {}))); };
   if (bytes >= service::kLargeResponseBytes) {
     co_await services.workers.run(service::WorkKind::read, ctx.owner(), build);  // a commit must not end in a timeout
   } else {

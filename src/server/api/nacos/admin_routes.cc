@@ -31,7 +31,7 @@ json::object summary_json(const ConfigId& address, const Release& release) {
                        {"groupName", address.group},
                        {"dataId", address.data_id},
                        {"type", config_type(release)},
-                       {"modifyTime", release.time.time_since_epoch().count()}};
+                       {"modifyTime", release.published_at.time_since_epoch().count()}};
   // The checksum of a short secret reveals it.
   if (!release.secret && !release.revealed_copy) summary["md5"] = release.md5;
   return summary;
@@ -153,7 +153,7 @@ Task<Result<http::Response>> list_namespace(HttpExchange& exchange) {
 }
 
 Task<http::Response> reject_admin_request(http::Request&) {
-  return make_ready_response(unsupported_response(
+  return make_ready_task(unsupported_response(
       "This request of the admin API is not supported: only those that read, publish, delete and list configs and "
       "their beta releases are. For the rest, use the command config-center or the API at /v1"));
 }
@@ -184,7 +184,7 @@ json::object beta_json(const service::RequestContext& ctx, ApiVersion version, c
 
 }  // namespace
 
-Task<Result<http::Response>> get_beta(HttpExchange& exchange) {
+Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange) {
   auto& [services, names, request, parameters, version, authorization, ctx] = exchange;
   CO_TRY(const ConfigAddress address, exchange.config_address());
   CO_TRYV(service::authorize(services, ctx, Permission::read_draft, AuditAction::config_read, address));
@@ -195,12 +195,12 @@ Task<Result<http::Response>> get_beta(HttpExchange& exchange) {
   const bool is_v1 = version == ApiVersion::v1;
   if (beta == gray_releases.end() || !release)
     co_return is_v1 ? beta_response_v1("query beta ok", nullptr) : not_found_response("Config is not in beta.");
-  CO_TRY(release, service::reveal_or_deny(services, ctx, service::apply_current_secrecy(services, std::move(release))));
+  CO_TRY(release, service::reveal_or_deny(services, ctx, service::inherit_secret_flag(services, std::move(release))));
   json::object data = beta_json(ctx, version, parameters.config_id(), *release, beta->rule);
   co_return is_v1 ? beta_response_v1("query beta ok", std::move(data)) : data_response(std::move(data));
 }
 
-Task<Result<http::Response>> delete_beta(HttpExchange& exchange) {
+Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange) {
   CO_TRY(const ConfigAddress address, exchange.config_address());
   const auto stopped =
       co_await service::abandon_gray_release(exchange.services, exchange.ctx, address, std::string(kBetaReleaseName), "", {});
@@ -216,10 +216,10 @@ void add_admin_routes(http::Router& router, const RouteContextPtr& route_context
                                            : make_write_handler(route_context, handler, ApiVersion::v3));
   };
   add(Method::get, "config", get_detail);
-  add(Method::post, "config", post_config);
-  add(Method::delete_, "config", delete_config);
-  add(Method::get, "config/beta", get_beta);
-  add(Method::delete_, "config/beta", delete_beta);
+  add(Method::post, "config", handle_post_config);
+  add(Method::delete_, "config", handle_delete_config);
+  add(Method::get, "config/beta", handle_get_beta);
+  add(Method::delete_, "config/beta", handle_delete_beta);
   add(Method::get, "config/list", list_page);
   add(Method::get, "history/configs", list_namespace);
   router.add(Method::get, "/nacos/v2/cs/history/configs", make_handler(route_context, list_namespace, ApiVersion::v2));

@@ -30,8 +30,8 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
     co_return fail(Code::invalid_argument,
                    "The parameter search is not supported here. Use GET /nacos/v3/admin/cs/config/list");
   }
-  if (beta && request.try_defer()) co_return http::Response();
-  if (beta) co_return co_await get_beta(exchange);
+  if (beta && request.try_defer_to_background()) co_return http::Response();
+  if (beta) co_return co_await handle_get_beta(exchange);
   CO_TRY(const ConfigAddress address, exchange.config_address());
   // Applications log in as users.
   ctx.instance = identify_http_instance(request, *ctx.caller);
@@ -39,12 +39,12 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
   if (release)
     record_instance_read(services, request, ctx, *release, kProtocol.name, ReadKind::infer_from_header, parameters.config_id().to_requested_names());
   http::Response response;
-  if (release && version != ApiVersion::v1 && release->content.size() > service::kMaxUncachedBytes) {
+  if (release && version != ApiVersion::v1 && release->content.size() > service::kMaxUncachedResponseBytes) {
     CachedBodySpec body{
-        .cache_key = service::ResponseKey(version == ApiVersion::v2 ? "nacos v2" : "nacos v3"),
+        .cache_key = service::ResponseCacheKey(version == ApiVersion::v2 ? "nacos v2" : "nacos v3"),
         .owner = ctx.owner(),
         .estimated_bytes = release->content.size(),
-        .build = [&] { return std::string(config_response(exchange.ctx, exchange.version, release).bytes()); }};
+        .build_body = [&] { return std::string(config_response(exchange.ctx, exchange.version, release).body()); }};
     body.cache_key.add_source(release.get());
     CO_TRY(response, co_await make_cached_response(services, request, http::Response::json(200, {}), std::move(body)));
   } else {
@@ -57,12 +57,12 @@ Task<Result<http::Response>> get_config(HttpExchange& exchange) {
 }
 
 Task<http::Response> reject_discovery(http::Request&) {
-  return make_ready_response(http::Response::text(501, std::string(kDiscoveryUnsupportedMessage)));
+  return make_ready_task(http::Response::text(501, std::string(kDiscoveryUnsupportedMessage)));
 }
 
 }  // namespace
 
-Task<Result<http::Response>> post_config(HttpExchange& exchange) {
+Task<Result<http::Response>> handle_post_config(HttpExchange& exchange) {
   const RequestParameters& parameters = exchange.parameters;
   CO_TRYV(is_beta_request(exchange));
   CO_TRY(const ConfigAddress address, exchange.config_address());
@@ -85,9 +85,9 @@ Task<Result<http::Response>> post_config(HttpExchange& exchange) {
   co_return fail(published.error());
 }
 
-Task<Result<http::Response>> delete_config(HttpExchange& exchange) {
+Task<Result<http::Response>> handle_delete_config(HttpExchange& exchange) {
   CO_TRY(const bool beta, is_beta_request(exchange));
-  if (beta) co_return co_await delete_beta(exchange);
+  if (beta) co_return co_await handle_delete_beta(exchange);
   CO_TRY(const ConfigAddress address, exchange.config_address());
   CO_TRYV(co_await remove_config(exchange.services, exchange.ctx, address));
   co_return success_response(exchange.version);
@@ -98,15 +98,15 @@ void add_config_routes(http::Router& router, const RouteContextPtr& route_contex
   for (const auto& [path, version] :
        {std::pair("/nacos/v1/cs/configs", ApiVersion::v1), std::pair("/nacos/v2/cs/config", ApiVersion::v2)}) {
     router.add(Method::get, path, make_handler(route_context, get_config, version), http::HandlerCost::bounded);
-    router.add(Method::post, path, make_write_handler(route_context, post_config, version), http::HandlerCost::bounded);
-    router.add(Method::delete_, path, make_write_handler(route_context, delete_config, version));
+    router.add(Method::post, path, make_write_handler(route_context, handle_post_config, version), http::HandlerCost::bounded);
+    router.add(Method::delete_, path, make_write_handler(route_context, handle_delete_config, version));
   }
   router.add(Method::get, "/nacos/v3/client/cs/config", make_handler(route_context, get_config, ApiVersion::v3),
              http::HandlerCost::bounded);
 }
 
-void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& names) {
-  const auto route_context = std::make_shared<RouteContext>(services, names);
+void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& name_mapping) {
+  const auto route_context = std::make_shared<RouteContext>(services, name_mapping);
   add_config_routes(router, route_context);
   add_listener_route(router, route_context);
   add_login_routes(router, services);

@@ -14,7 +14,7 @@ namespace {
 
 Result<> check_name_pattern(std::string pattern, MappingKind kind) {
   constexpr std::size_t kMaxLength = 256;
-  const std::string quoted_pattern = quote(pattern);
+  const std::string quoted_pattern = quote_for_message(pattern);
   std::ranges::replace(pattern, '*', 'x');
   if (pattern.size() <= kMaxLength && validate_external_name(kind, pattern)) return {};
   return fail(Code::invalid_argument,
@@ -25,25 +25,25 @@ Result<> check_name_pattern(std::string pattern, MappingKind kind) {
 
 bool is_visible_to(const identity::Caller& caller, const view::PackedRelease& release) {
   if (release.deleted() || (release.secret() && caller.kind == identity::Caller::Kind::anonymous)) return false;
-  const AddressParts scope = split_address(release.address());
+  const ConfigAddressParts scope = split_config_address(release.address());
   return caller.has_permission(Permission::read, scope.environment, scope.application);
 }
 
 ConfigSelector::NameMatcher::NameMatcher(std::string pattern, MappingKind kind, const std::vector<Mapping>& mappings)
     : pattern_(std::move(pattern)), kind_(kind) {
   for (const auto& [entry_kind, name, native_name] : mappings) {
-    const auto part = parse_group_pattern(entry_kind, name);
+    const auto part = parse_nacos_group_pattern(entry_kind, name);
     const std::string_view nacos_name = part ? part->group : std::string_view(name);
-    if (entry_kind != kind || !matches_wildcards(pattern_, nacos_name) || !by_native_name_[native_name].emplace(nacos_name).second)
+    if (entry_kind != kind || !matches_wildcards(pattern_, nacos_name) || !aliases_by_native_name_[native_name].emplace(nacos_name).second)
       continue;
-    bytes_ += service::WatchMemoryBudget::estimate_bytes(nacos_name) + service::WatchMemoryBudget::estimate_bytes(native_name);
+    memory_bytes_ += service::WatchMemoryBudget::estimate_bytes(nacos_name) + service::WatchMemoryBudget::estimate_bytes(native_name);
   }
 }
 
 std::vector<std::string> ConfigSelector::NameMatcher::matching_names(std::string_view native_name,
                                                    const std::function<bool(std::string_view)>& resolves_to_config) const {
   std::vector<std::string> names;
-  if (const auto mapped = by_native_name_.find(native_name); mapped != by_native_name_.end())
+  if (const auto mapped = aliases_by_native_name_.find(native_name); mapped != aliases_by_native_name_.end())
     std::ranges::copy_if(mapped->second, std::back_inserter(names), resolves_to_config);
   if (names.empty() && matches_wildcards(pattern_, native_name) && resolves_to_config(native_name) && validate_external_name(kind_, native_name))
     names.emplace_back(native_name);
@@ -76,7 +76,7 @@ std::string ConfigSelector::prefix() const {
 
 std::vector<ConfigId> ConfigSelector::matching_ids(std::string_view address) const {
   std::vector<ConfigId> ids;
-  const AddressParts parts = split_address(address);
+  const ConfigAddressParts parts = split_config_address(address);
   if (parts.environment != environment_ || parts.cluster != service::kDefaultCluster) return ids;
   const auto has_name = [&](std::string_view data_id) {
     return mappings_->resolve(MappingKind::nacos_data_id, data_id) == parts.name;

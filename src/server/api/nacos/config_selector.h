@@ -33,7 +33,7 @@ class ConfigSelector {
   // The prefix of the keys of all selected configs.
   std::string prefix() const;
   // The memory of the mappings that it keeps, as WatchMemoryBudget counts it.
-  std::size_t mapped_bytes() const { return groups_.bytes() + data_ids_.bytes(); }
+  std::size_t memory_bytes() const { return groups_.memory_bytes() + data_ids_.memory_bytes(); }
 
   // The matching addresses by which clients reach the config with this key; empty if it is not selected. Its own group
   // and name count only if no mapped one matches, so that an application sees the names that it had in Nacos.
@@ -47,14 +47,14 @@ class ConfigSelector {
     // `resolves_to_config`: whether a client that sends a name gets the config.
     std::vector<std::string> matching_names(std::string_view native_name,
                                       const std::function<bool(std::string_view)>& resolves_to_config) const;
-    std::size_t bytes() const { return bytes_; }
+    std::size_t memory_bytes() const { return memory_bytes_; }
 
    private:
     std::string pattern_;
     MappingKind kind_;
     // The entries of the mapping whose name in Nacos matches.
-    std::map<std::string, std::set<std::string>, std::less<>> by_native_name_;
-    std::size_t bytes_ = 0;
+    std::map<std::string, std::set<std::string>, std::less<>> aliases_by_native_name_;
+    std::size_t memory_bytes_ = 0;
   };
   ConfigSelector(std::shared_ptr<const NameMappings> mappings, const std::vector<Mapping>& entries, const ConfigId& patterns,
             const ConfigAddress& sample_address);

@@ -52,7 +52,7 @@ Result<GrayRule> parse_beta_rule(std::string_view addresses) {
     const std::string_view address = trim(item);
     if (address.empty()) continue;
     if (!parse_ip(address))
-      return fail(Code::invalid_argument, fmt::format("{} in betaIps is not an IP address", quote(address)));
+      return fail(Code::invalid_argument, fmt::format("{} in betaIps is not an IP address", quote_for_message(address)));
     rule.ip_ranges.emplace_back(address);
   }
   // A rule without addresses selects all instances.
@@ -65,7 +65,7 @@ Result<GrayRule> parse_beta_rule(std::string_view addresses) {
 Format choose_format(const Release* existing, const std::string& name, const std::string& type, std::string_view content) {
   const std::string_view default_type = "text";
   const Format requested = detect_nacos_format(type.empty() ? std::string(default_type) : type, name, content);
-  const bool is_valid = check_format(requested, content).has_value();
+  const bool is_valid = validate_syntax(requested, content).has_value();
   if (existing == nullptr || existing->deleted || existing->format == Format::text) return is_valid ? requested : Format::text;
   return is_valid && type != default_type && parse_format(type) ? requested : existing->format;
 }
@@ -76,7 +76,7 @@ Task<Result<Format>> find_format(service::ServiceContext& services, const servic
   const ReleasePtr existing = services.view.find(address.to_string());
   const auto find = [&] { return choose_format(existing.get(), address.name, request.type, request.content); };
   if (!service::needs_worker_thread(request.content)) co_return find();
-  co_return co_await service::run_on_worker(services, ctx, service::select_parse_pool(request.content),
+  co_return co_await service::run_on_worker(services, ctx, service::select_parse_work_kind(request.content),
                                         [&](const Deadline&) -> Result<Format> { return find(); });
 }
 
@@ -155,7 +155,7 @@ std::optional<std::string> find_content_md5(const service::ServiceContext& servi
   if (!release || release->deleted) return "";
   if (!release->secret && !release->revealed_copy) return release->md5;
   // The comparison with the client's checksum confirms a guess.
-  if (service::try_reveal(ctx, release->address_text, release->number))
+  if (service::try_reveal_secret(ctx, release->address_text, release->number))
     return (release->revealed_copy ? release->revealed_copy : release)->md5;
   return release->secret ? std::nullopt : std::optional(release->md5);
 }
@@ -172,9 +172,9 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
                               .format = format,
                               .secret = infer_secret_flag(services, address, request.data_id),
                               .comment = std::move(request.description),
-                              .expected = expected,
+                              .expected_revision = expected,
                               .via_compat_protocol = true,
-                              .declared_type = is_nacos_type(request.type) ? request.type : "text",
+                              .declared_type = is_nacos_config_type(request.type) ? request.type : "text",
                               .encrypted_data_key = std::move(request.encrypted_data_key)};
   auto published = co_await service::publish(services, ctx, release);
   if (!published && published.error().code == Code::not_found && co_await create_environment(services, ctx, address))
@@ -185,7 +185,7 @@ Task<Result<service::PublishResult>> publish_config(service::ServiceContext& ser
 Task<Result<>> remove_config(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address) {
   service::Transaction transaction;
   transaction.via_compat_protocol = true;
-  transaction.writes.push_back({.address = address, .remove = true, .content = {}, .format = {}, .flags = {}, .expected = {}});
+  transaction.writes.push_back({.address = address, .is_deletion = true, .content = {}, .format = {}, .flags = {}, .expected_revision = {}});
   CO_TRYV(co_await service::commit_transaction(services, ctx, std::move(transaction)));
   co_return Result<>{};
 }

@@ -51,23 +51,23 @@ Task<Result<std::string>> LoginCache::log_in(service::RequestContext ctx, Creden
   const std::string& user = credential.user;
   const std::string client_digest = hmac_sha256(digest_key_, fmt::format("{} {}", ctx.client_ip, user));
   std::string password_digest = hmac_sha256(digest_key_, client_digest + credential.password);
-  for (auto it = in_flight_.find(client_digest); it != in_flight_.end(); it = in_flight_.find(client_digest))
+  for (auto it = pending_logins_.find(client_digest); it != pending_logins_.end(); it = pending_logins_.find(client_digest))
     co_await it->second.async_wait(asio::as_tuple(asio::deferred));
   if (services_.clock.now() >= ctx.deadline) co_return fail(errors::ExpiredBeforeStart{});
   // A locked client must not learn from the cache whether its guess is right.
-  const Login* cached = services_.lockout.check(user, ctx.client_ip) ? find_valid(client_digest, ctx.client_ip) : nullptr;
+  const CachedLogin* cached = services_.lockout.check_not_locked(user, ctx.client_ip) ? find_valid_login(client_digest, ctx.client_ip) : nullptr;
   if (cached != nullptr && constant_time_equals(cached->password_digest, password_digest))
     co_return cached->authorization;
 
   // Also ends if this client disconnects: a waiting one then logs in.
   struct InFlightLogin {
     InFlightLogin(LoginCache& owner, const std::string& key)
-        : cache(owner), it(cache.in_flight_.try_emplace(key, cache.services_.io, SteadyTime::max()).first) {}
+        : cache(owner), it(cache.pending_logins_.try_emplace(key, cache.services_.io, SteadyTime::max()).first) {}
     InFlightLogin(const InFlightLogin&) = delete;
     InFlightLogin& operator=(const InFlightLogin&) = delete;
-    ~InFlightLogin() { cache.in_flight_.erase(it); }
+    ~InFlightLogin() { cache.pending_logins_.erase(it); }
     LoginCache& cache;
-    decltype(in_flight_)::iterator it;
+    decltype(pending_logins_)::iterator it;
   };
   const InFlightLogin running(*this, client_digest);
   // Without a quick answer, the client knows that its guess is wrong. So the guess must count, even if the client
@@ -93,18 +93,18 @@ Task<Result<std::string>> LoginCache::log_in(service::RequestContext ctx, Creden
   co_return authorization;
 }
 
-const LoginCache::Login* LoginCache::find_valid(const std::string& client_digest, std::string_view address) {
+const LoginCache::CachedLogin* LoginCache::find_valid_login(const std::string& client_digest, std::string_view address) {
   const auto it = logins_.find(client_digest);
   if (it == logins_.end()) return nullptr;
   const Timestamp now = services_.clock.wall_time();
-  const Login& login = it->second;
-  if (now < login.expires_at && services_.sessions.open(services_.user_directory, login.authorization, address, now))
+  const CachedLogin& login = it->second;
+  if (now < login.expires_at && services_.sessions.get_or_create(services_.user_directory, login.authorization, address, now))
     return &login;
   logins_.erase(it);
   return nullptr;
 }
 
-void LoginCache::insert(const std::string& client_digest, Login login) {
+void LoginCache::insert(const std::string& client_digest, CachedLogin login) {
   if (logins_.size() >= kMaxCachedLogins)
     logins_.erase(std::ranges::min_element(logins_, {}, [](const auto& entry) { return entry.second.expires_at; }));
   logins_.insert_or_assign(client_digest, std::move(login));

@@ -47,18 +47,18 @@ class LoginCache {
   Task<Result<std::string>> log_in(service::RequestContext ctx, Credential credential);
 
  private:
-  struct Login {
+  struct CachedLogin {
     std::string password_digest, authorization;
     Timestamp expires_at{};
   };
-  const Login* find_valid(const std::string& client_digest, std::string_view address);
-  void insert(const std::string& client_digest, Login login);
+  const CachedLogin* find_valid_login(const std::string& client_digest, std::string_view address);
+  void insert(const std::string& client_digest, CachedLogin login);
 
   service::ServiceContext& services_;
   const std::string digest_key_;
   // Both by the digest of address and user.
-  std::map<std::string, Login> logins_;
-  std::map<std::string, asio::steady_timer> in_flight_;  // the timer is destroyed when the login ends
+  std::map<std::string, CachedLogin> logins_;
+  std::map<std::string, asio::steady_timer> pending_logins_;  // the timer is destroyed when the login ends
 };
 
 }  // namespace cc::api::nacos

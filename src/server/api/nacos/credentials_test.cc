@@ -13,7 +13,7 @@ namespace {
 // Otherwise a client could try any number of passwords against the cache while the workers are busy.
 TEST(NacosLoginCache, CountsAWrongGuessThatIsNeverHashed) {
   service::TestNode node;
-  service::ServiceContext& services = node.context();
+  service::ServiceContext& services = node.services();
   ASSERT_TRUE(
       node.run(put_user(services, node.admin_context(), {.name = "ann", .display_name = {}, .password = "password of ann"})));
   LoginCache cache(services);
@@ -36,8 +36,8 @@ TEST(NacosLoginCache, CountsAWrongGuessThatIsNeverHashed) {
   node.run_until_idle();
   node.clock().advance(services.request_timeout + std::chrono::seconds(1));
   busy->count_down();
-  EXPECT_EQ(guess->value().error().code, Code::timeout);
-  EXPECT_EQ(services.lockout.get_status("ann").failures, 1U);
+  EXPECT_EQ(guess->wait_for_result().error().code, Code::timeout);
+  EXPECT_EQ(services.lockout.get_status("ann").failure_count, 1U);
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ Result<ConfigId> parse_fuzzy_pattern(std::string_view text) {
   return fail(Code::invalid_argument,
               fmt::format("The pattern {} is invalid: write namespace>>group>>dataId, with * only at the beginning or "
                           "the end of group and dataId",
-                          quote(text)));
+                          quote_for_message(text)));
 }
 
 }  // namespace
@@ -71,7 +71,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
 
   // Finds the matching configs. False if there are too many.
   Task<Result<bool>> load(identity::CallerPtr caller) {
-    CO_TRYV(reserve(selection_.mapped_bytes()));
+    CO_TRYV(reserve(selection_.memory_bytes()));
     for (std::string after;;) {
       const auto batch = service::list_readable_configs(services_.view, *caller, watch_key_.address, after, kBatchSize);
       for (const view::PackedReleasePtr& release : batch) {
@@ -116,7 +116,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
 
   // Pushes the changes since the last call, and waits for more.
   void push_changes() {
-    const auto& caller = session_->caller(services_.user_directory, services_.clock.wall_time());
+    const auto& caller = session_->resolve_caller(services_.user_directory, services_.clock.wall_time());
     if (!caller || !(*caller)->has_permission_anywhere(Permission::read, selection_.environment(), selection_.application()))
       return peer_.close();
     const auto has_updates = [&](const view::PackedRelease& release) { return !compute_updates(**caller, release).empty(); };
@@ -137,7 +137,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
 
  private:
   void schedule_push() {
-    service::on_propagated(services_, services_.view.revision(), [self = weak_from_this()] {
+    service::run_after_propagation(services_, services_.view.revision(), [self = weak_from_this()] {
       if (const auto watch = self.lock()) watch->push_changes();
     });
   }
@@ -146,7 +146,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
   std::vector<std::pair<std::string, bool>> compute_updates(const identity::Caller& caller,
                                                     const view::PackedRelease& release) const {
     std::vector<std::pair<std::string, bool>> updates;
-    const AddressParts scope = split_address(release.address());
+    const ConfigAddressParts scope = split_config_address(release.address());
     if (!caller.has_permission(Permission::read, scope.environment, scope.application)) return updates;
     const bool exists = is_visible_to(caller, release);
     for (const ConfigId& config_id : selection_.matching_ids(release.address())) {
@@ -159,7 +159,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
   Result<> reserve(std::size_t bytes) {
     const identity::Owner owner = session_->owner();
     TRYV(memory_.check_capacity(owner, bytes));
-    memory_.add(owner, bytes);
+    memory_.grow(owner, bytes);
     return {};
   }
 
@@ -170,7 +170,7 @@ class FuzzyWatchSet::Watch : public std::enable_shared_from_this<Watch> {
     return {};
   }
 
-  void remove(const std::string& name) { memory_.remove(known_.erase(name) * service::WatchMemoryBudget::estimate_bytes(name)); }
+  void remove(const std::string& name) { memory_.shrink(known_.erase(name) * service::WatchMemoryBudget::estimate_bytes(name)); }
 
   void push_sync(std::string_view pattern, std::string_view type, json::array contexts, std::size_t batch,
                  std::size_t batches) {

@@ -117,7 +117,7 @@ class GrpcClient final : public grpc::Service {
   GrpcClient(GrpcClientRegistry& registry, grpc::Peer& peer, std::string forwarded_by = "")
       : registry_(registry), peer_(peer), forwarded_by_(std::move(forwarded_by)) {}
 
-  Result<> admit(std::string_view path, std::string_view partial_message) override;
+  Result<> admit_large_message(std::string_view path, std::string_view partial_message) override;
   Task<Result<std::string>> handle_call(std::string path, std::string message) override;
   // At a voter, for the client of an observer.
   Task<Result<std::string>> handle_forwarded_write(std::string_view message);
@@ -203,7 +203,7 @@ void GrpcClient::on_message(std::string_view, std::string message) {
   }
   if (!has_checked_server_) peer_.log_proxy_warning("a client registers on another connection than that of its first call");
   registered_ip_ = parse_ip(payload->client_ip);
-  instance_ = make_instance_identity("", labels, registered_ip_ ? payload->client_ip : peer_.address());
+  instance_ = make_instance_identity("", labels, registered_ip_ ? payload->client_ip : peer_.remote_address());
   subscriber_.emplace(registry_.subscriptions_, peer_, instance_);
   // As in Nacos, only clients that send their abilities get those of the server. They wait for them.
   if (negotiates) peer_.send(encode_payload("SetupAckRequest", kAbilities));
@@ -216,11 +216,11 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
   CO_TRY(const Payload payload, parse_payload(message));
   if (payload.type == "ServerCheckRequest") {
     has_checked_server_ = true;
-    co_return success_reply("ServerCheckResponse", "",
+    co_return encode_success_reply("ServerCheckResponse", "",
                          fmt::format(R"(,"connectionId":"{}","supportAbilityNegotiation":true)", random_id()));
   }
   if (!subscriber_) {
-    co_return error_reply("ErrorResponse", "", ErrorCode::unregistered, "Connection is unregistered.");
+    co_return encode_error_reply("ErrorResponse", "", ErrorCode::unregistered, "Connection is unregistered.");
   }
   // It would get the gray releases of the client that has registered.
   if (const auto sender = parse_ip(payload.client_ip); sender && registered_ip_ && *sender != *registered_ip_) {
@@ -228,50 +228,50 @@ Task<Result<std::string>> GrpcClient::handle_call(std::string path, std::string 
     co_return fail(Code::invalid_argument, std::string(grpc::kL7ProxyErrorMessage));
   }
   subscriber_->on_message();
-  if (payload.type == "HealthCheckRequest") co_return success_reply("HealthCheckResponse", "");
+  if (payload.type == "HealthCheckRequest") co_return encode_success_reply("HealthCheckResponse", "");
   if (const Action* action = find_action(payload.type)) co_return co_await dispatch(*action, payload, message);
   const auto* const discovery =
       std::ranges::find(kDiscovery, payload.type, &std::pair<std::string_view, std::string_view>::first);
-  if (discovery != kDiscovery.end()) co_return error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
-  co_return error_reply("ErrorResponse", "", ErrorCode::no_handler,
+  if (discovery != kDiscovery.end()) co_return encode_error_reply(discovery->second, "", ErrorCode::not_implemented, kDiscoveryUnsupportedMessage);
+  co_return encode_error_reply("ErrorResponse", "", ErrorCode::no_handler,
                         fmt::format("{} is not served", payload.type.substr(0, kMaxClientName)));
 }
 
 // --- requests ---
 
 // Large messages are only accepted from clients that are logged in, or may read without a login.
-Result<> GrpcClient::admit(std::string_view, std::string_view partial_message) {
+Result<> GrpcClient::admit_large_message(std::string_view, std::string_view partial_message) {
   const Credential credential = choose_credential(peek_credentials(partial_message));
   // There is no time to verify a password. As for HTTP, a user must have logged in from this network before.
-  if (credential.needs_login() && registry_.services_.lockout.is_known_network(peer_.address())) return {};
+  if (credential.needs_login() && registry_.services_.lockout.is_known_network(peer_.remote_address())) return {};
   const auto session = open_client_session(credential.authorization, "large message");
   if (!session) return fail(service::mask_stale_auth_error(registry_.services_, session.error()));
-  TRY(const auto caller, (*session)->caller(registry_.services_.user_directory, registry_.services_.clock.wall_time()));
+  TRY(const auto caller, (*session)->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time()));
   if (caller->kind != identity::Caller::Kind::anonymous || caller->has_permission_anywhere(Permission::read)) return {};
   return fail(Code::unauthenticated, "Login required for a message of this size");
 }
 
 Result<service::SessionPtr> GrpcClient::open_client_session(std::string_view authorization, std::string_view request) {
   service::ServiceContext& services = registry_.services_;
-  auto session = services.sessions.open(services.user_directory, authorization, peer_.address(), services.clock.wall_time());
+  auto session = services.sessions.get_or_create(services.user_directory, authorization, peer_.remote_address(), services.clock.wall_time());
   if (session) return session;
   services.audit.record({.time = services.clock.wall_time(),
                         .actor = "anonymous",
-                        .client_ip = peer_.address(),
+                        .client_ip = peer_.remote_address(),
                         .request_id = random_id(),
                         .action = std::string(to_string(AuditAction::authenticate)),
                         .target = fmt::format("gRPC {}", request),
                         .outcome = std::string(to_string(session.error().code)),
                         .message = session.error().message},
                        "", forwarded_by_);
-  TRYV(services.sessions.check_anonymous_rate_limit(peer_.address(), services.clock.now()));
+  TRYV(services.sessions.check_anonymous_rate_limit(peer_.remote_address(), services.clock.now()));
   return session;
 }
 
 Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential credential, std::string_view request) {
   service::ServiceContext& services = registry_.services_;
   service::RequestContext ctx{.caller = nullptr,
-                     .client_ip = peer_.address(),
+                     .client_ip = peer_.remote_address(),
                      .request_id = random_id(),
                      .deadline = services.clock.now() + services.request_timeout,
                      .session = nullptr,
@@ -280,13 +280,13 @@ Task<Result<service::RequestContext>> GrpcClient::authenticate_client(Credential
                      .forwarded_by = forwarded_by_};
   std::string authorization = std::move(credential.authorization);
   if (credential.needs_login()) {
-    CO_TRY(authorization, co_await registry_.logins_.log_in(ctx, std::move(credential)));
+    CO_TRY(authorization, co_await registry_.login_cache_.log_in(ctx, std::move(credential)));
   }
   CO_TRY(ctx.session, open_client_session(authorization, request));
   CO_TRYV(ctx.session->check_rate_limit(services.clock));
-  CO_TRY(ctx.caller, ctx.session->caller(services.user_directory, services.clock.wall_time()));
+  CO_TRY(ctx.caller, ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));
   // A label for the application is more exact than AppName, which clients guess from their folder.
-  service::assign_application(ctx.instance, *ctx.caller,
+  service::assign_instance_application(ctx.instance, *ctx.caller,
                            instance_.application.empty() ? normalize_app_name(app_name_) : std::string_view());
   co_return ctx;
 }
@@ -295,10 +295,10 @@ Task<Result<std::string>> GrpcClient::forward(std::string_view message) {
   http::Request request;
   request.target = kForwardedGrpcTarget;
   request.body = message;
-  request.remote_address = peer_.address();
+  request.remote_address = peer_.remote_address();
   CO_TRY(const http::Response response, co_await forward_to_voter(registry_.services_, request));
-  if (response.status == 200) co_return std::string(response.bytes());
-  co_return fail(error_from_json(cc::parse_object_or_empty(response.bytes())["error"]).value_or(errors::VoterDidNotAnswer{}));
+  if (response.status == 200) co_return std::string(response.body());
+  co_return fail(error_from_json(cc::parse_json_object_or_empty(response.body())["error"]).value_or(errors::VoterDidNotAnswer{}));
 }
 
 Task<Result<std::string>> GrpcClient::handle_forwarded_write(std::string_view message) {
@@ -317,7 +317,7 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payl
     Result<json::value> parsed = is_large ? json::value() : parse();
     if (is_large) {
       // The credential is in the message, so the caller is not known yet.
-      co_await registry_.services_.workers.run(service::WorkKind::read, identity::Owner::from_ip(peer_.address()),
+      co_await registry_.services_.workers.run(service::WorkKind::read, identity::Owner::from_ip(peer_.remote_address()),
                                          [&] { parsed = parse(); });
     }
     if (!parsed) co_return fail(std::move(parsed).error());
@@ -328,8 +328,8 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payl
     Credential credential = extract_credential(payload, request);
     std::optional<service::FreshnessProof> current;
     if (action.is_write) {
-      CO_TRY(current, co_await service::ensure_fresh(
-                          registry_.services_, {.authorization = credential.authorization, .client_ip = peer_.address()}));
+      CO_TRY(current, co_await service::ensure_fresh_state(
+                          registry_.services_, {.authorization = credential.authorization, .client_ip = peer_.remote_address()}));
     }
     CO_TRY(service::RequestContext ctx, co_await authenticate_client(std::move(credential), payload.type));
     if (current) current->attach_to(ctx);
@@ -343,49 +343,49 @@ Task<std::string> GrpcClient::dispatch(const Action& action, const Payload& payl
     co_return reply;
   };
   const auto result = co_await run();
-  if (!result) co_return error_reply(action.response, request_id, to_error_code(result.error()), result.error().message);
+  if (!result) co_return encode_error_reply(action.response, request_id, to_error_code(result.error()), result.error().message);
   co_return *result;
 }
 
 Task<Result<std::string>> GrpcClient::query(const service::RequestContext& ctx, const json::object& request) {
   const ConfigId config_id = parse_config_id(request);
-  CO_TRY(const ConfigAddress address, registry_.names_->resolve(config_id));
+  CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(config_id));
   const Result<ReleasePtr> release = read_nacos_config(registry_.services_, ctx, address);
   // Also after a refusal: if the push were repeated, so would be the refused request.
   if (subscriber_ && is_up_to_date_) subscriber_->mark_fetched(config_id);
   if (!release) co_return fail(release.error());
-  if (*release && service::should_record_read(registry_.services_, reader_id_, 0, (*release)->address_text, (*release)->revision,
+  if (*release && service::should_record_instance_read(registry_.services_, reader_id_, 0, (*release)->address_text, (*release)->revision,
                                        registry_.services_.clock.wall_time()))
-    service::record_read(registry_.services_, build_requester(ctx, config_id), **release, true);
+    service::record_instance_read(registry_.services_, build_requester(ctx, config_id), **release, true);
   if (*release && subscriber_ && subscriber_->needs_wait_record(config_id))
     subscriber_->record_wait(build_requester(ctx, config_id), config_id, service::PollRequest::kOutdatedRevision);
   // The client listens with the MD5 of this text. A node that lacks it would return the client to the older one.
   if (!service::is_fully_propagated(registry_.services_)) co_await service::await_config_propagated(registry_.services_, address);
   const std::string request_id = get_string(request, "requestId");
-  if (!*release) co_return config_not_found_reply(request_id);
+  if (!*release) co_return encode_config_not_found_reply(request_id);
   const Release& config = **release;
-  if (config.content.size() <= service::kMaxUncachedBytes)
-    co_return config_reply(request_id, render_config_members(ctx, config));
-  service::ResponseKey cache_key("nacos query");
+  if (config.content.size() <= service::kMaxUncachedResponseBytes)
+    co_return encode_config_reply(request_id, render_config_json_members(ctx, config));
+  service::ResponseCacheKey cache_key("nacos query");
   cache_key.add_source(&config);
   service::CachedResponsePtr members = service::find_cached_response(registry_.services_, cache_key);
   if (!members) {
     CO_TRY(members, co_await service::get_or_build_response(registry_.services_, ctx.owner(), cache_key, config.content.size(),
-                                                    [&] { return service::CachedResponse{render_config_members(ctx, config)}; }));
+                                                    [&] { return service::CachedResponse{render_config_json_members(ctx, config)}; }));
   }
-  co_return config_reply(request_id, members->bytes);
+  co_return encode_config_reply(request_id, members->bytes);
 }
 
 Task<Result<std::string>> GrpcClient::publish(const service::RequestContext& ctx, const json::object& request) {
-  CO_TRY(const ConfigAddress address, registry_.names_->resolve(parse_config_id(request)));
+  CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(parse_config_id(request)));
   CO_TRYV(co_await nacos::publish_config(registry_.services_, ctx, address, parse_publish_request(request)));
-  co_return success_reply("ConfigPublishResponse", get_string(request, "requestId"));
+  co_return encode_success_reply("ConfigPublishResponse", get_string(request, "requestId"));
 }
 
 Task<Result<std::string>> GrpcClient::remove(const service::RequestContext& ctx, const json::object& request) {
-  CO_TRY(const ConfigAddress address, registry_.names_->resolve(parse_config_id(request)));
+  CO_TRY(const ConfigAddress address, registry_.name_mapping_->resolve(parse_config_id(request)));
   CO_TRYV(co_await nacos::remove_config(registry_.services_, ctx, address));
-  co_return success_reply("ConfigRemoveResponse", get_string(request, "requestId"));
+  co_return encode_success_reply("ConfigRemoveResponse", get_string(request, "requestId"));
 }
 
 // Registers the client for each config, and returns the configs whose current version it does not have. Configs that it
@@ -408,7 +408,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
         subscriber_->stop_listening(config_id);
         continue;
       }
-      const auto found = registry_.names_->resolve(config_id);
+      const auto found = registry_.name_mapping_->resolve(config_id);
       if (!found) {
         if (status) status = fail(found.error());
         continue;
@@ -448,7 +448,7 @@ Task<Result<std::string>> GrpcClient::listen(const service::RequestContext& ctx,
   }
   if (!any && !status) co_return fail(std::move(status).error());
   if (!changed.empty()) co_await service::await_propagation(registry_.services_, registry_.services_.view.revision());
-  co_return success_reply("ConfigChangeBatchListenResponse", get_string(request, "requestId"),
+  co_return encode_success_reply("ConfigChangeBatchListenResponse", get_string(request, "requestId"),
                        fmt::format(R"(,"changedConfigs":[{}])", changed));
 }
 
@@ -461,12 +461,12 @@ Task<Result<std::string>> GrpcClient::fuzzy_watch(const service::RequestContext&
   const std::string type = get_string(request, "watchType"), request_id = get_string(request, "requestId");
   if (type == "CANCEL_WATCH") {
     watches->cancel(get_string(request, "groupKeyPattern"));
-    co_return success_reply(kResponse, request_id);
+    co_return encode_success_reply(kResponse, request_id);
   }
   if (type != "WATCH") co_return fail(Code::invalid_argument, "watchType must be WATCH or CANCEL_WATCH");
   CO_TRY(const auto exceeded, co_await watches->watch(ctx, parse_fuzzy_watch(request), is_up_to_date_));
-  if (exceeded) co_return error_reply(kResponse, request_id, exceeded->code, exceeded->message);
-  co_return success_reply(kResponse, request_id);
+  if (exceeded) co_return encode_error_reply(kResponse, request_id, exceeded->code, exceeded->message);
+  co_return encode_success_reply(kResponse, request_id);
 }
 
 service::Requester GrpcClient::build_requester(const service::RequestContext& ctx, const ConfigId& config_id) const {
@@ -480,25 +480,25 @@ service::Requester GrpcClient::build_requester(const service::RequestContext& ct
 
 // --- all of them ---
 
-GrpcClientRegistry::GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr names)
-    : services_(services), names_(std::move(names)), subscriptions_(services) {}
+GrpcClientRegistry::GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr name_mapping)
+    : services_(services), name_mapping_(std::move(name_mapping)), subscriptions_(services) {}
 
-std::unique_ptr<grpc::Service> GrpcClientRegistry::connect(grpc::Peer& peer) {
+std::unique_ptr<grpc::Service> GrpcClientRegistry::accept_client(grpc::Peer& peer) {
   return std::make_unique<GrpcClient>(*this, peer);
 }
 
 Task<http::Response> GrpcClientRegistry::handle_forwarded(http::Request& request) {
   struct ForwardedPeer final : grpc::Peer {
     explicit ForwardedPeer(const std::string& ip) : client(ip) {}
-    const std::string& address() const override { return client; }
+    const std::string& remote_address() const override { return client; }
     bool send(std::string) override { return false; }
     void close() override {}
     const std::string& client;
   } peer(request.remote_address);
-  GrpcClient client(*this, peer, request.forwarded->server);
+  GrpcClient client(*this, peer, request.forwarding_info->server_name);
   Result<std::string> reply = co_await client.handle_forwarded_write(request.body);
   if (!reply) co_return http::Response::error(reply.error(), request.request_id);
-  co_return http::Response(200).body(*std::move(reply));
+  co_return http::Response(200).set_body(*std::move(reply));
 }
 
 }  // namespace cc::api::nacos

@@ -16,26 +16,26 @@ namespace cc::api::nacos {
 class GrpcClientRegistry {
  public:
   // `services` must outlive it.
-  GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr names);
+  GrpcClientRegistry(service::ServiceContext& services, NameMappingPtr name_mapping);
 
   // The service for one connection. This and `peer` must outlive it.
-  std::unique_ptr<grpc::Service> connect(grpc::Peer& peer);
+  std::unique_ptr<grpc::Service> accept_client(grpc::Peer& peer);
   // For a change that an observer has forwarded: kForwardedGrpcTarget.
   Task<http::Response> handle_forwarded(http::Request& request);
   // See SubscriptionRegistry::redirect_clients().
   void redirect_clients() { subscriptions_.redirect_clients(); }
   // Call it when the mappings of names have changed.
-  void on_mappings_changed() { subscriptions_.on_mappings_changed(*names_); }
-  std::size_t size() const { return subscriptions_.client_count(); }
+  void on_mappings_changed() { subscriptions_.on_mappings_changed(*name_mapping_); }
+  std::size_t client_count() const { return subscriptions_.client_count(); }
   // The number of entries in the view for all clients: one for each config.
   std::size_t waiter_count() const { return subscriptions_.topic_count(); }
 
  private:
   friend class GrpcClient;
   service::ServiceContext& services_;
-  const NameMappingPtr names_;
+  const NameMappingPtr name_mapping_;
   SubscriptionRegistry subscriptions_;
-  LoginCache logins_{services_};
+  LoginCache login_cache_{services_};
 };
 
 }  // namespace cc::api::nacos

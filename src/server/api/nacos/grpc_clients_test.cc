@@ -38,7 +38,7 @@ Message read(std::string_view bytes) {
 }
 
 struct FakePeer final : grpc::Peer {
-  const std::string& address() const override { return address_; }
+  const std::string& remote_address() const override { return address_; }
   bool send(std::string message) override {
     if (takes) sent.push_back(read(message));
     return takes;
@@ -64,7 +64,7 @@ class NacosClients : public testing::Test {
  protected:
   NacosClients() { map({{MappingKind::nacos_namespace, "public", "dev"}}); }
   void map(const std::vector<Mapping>& mappings) {
-    service::replace_mappings(node.context(), std::make_shared<const NameMappings>(mappings));
+    service::replace_mappings(node.services(), std::make_shared<const NameMappings>(mappings));
     clients.on_mappings_changed();
   }
 
@@ -74,7 +74,7 @@ class NacosClients : public testing::Test {
   };
   Connection connect(bool registers = true) {
     Connection connection;
-    connection.service = clients.connect(*connection.peer);
+    connection.service = clients.accept_client(*connection.peer);
     if (registers)
       connection.service->on_message(
           "/BiRequestStream/requestBiStream",
@@ -129,7 +129,7 @@ class NacosClients : public testing::Test {
   }
 
   service::TestNode node;
-  GrpcClientRegistry clients{node.context(), std::make_shared<const NameMapping>(node.context())};
+  GrpcClientRegistry clients{node.services(), std::make_shared<const NameMapping>(node.services())};
 };
 
 TEST_F(NacosClients, MustRegisterFirst) {
@@ -138,13 +138,13 @@ TEST_F(NacosClients, MustRegisterFirst) {
   const Message rejection = send_request(stranger, "ConfigQueryRequest", config("a"));
   EXPECT_EQ(rejection.type, "ErrorResponse");
   EXPECT_EQ(rejection.body.at("errorCode"), 301);
-  EXPECT_EQ(clients.size(), 0U);
+  EXPECT_EQ(clients.client_count(), 0U);
   {
     Connection client = connect();
     EXPECT_EQ(send_request(client, "HealthCheckRequest", {}, "").body.at("resultCode"), 200);
-    EXPECT_EQ(clients.size(), 1U);
+    EXPECT_EQ(clients.client_count(), 1U);
   }
-  EXPECT_EQ(clients.size(), 0U);
+  EXPECT_EQ(clients.client_count(), 0U);
 }
 
 TEST_F(NacosClients, ReadPublishAndDeleteConfigs) {
@@ -198,7 +198,7 @@ TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   EXPECT_THAT(listen(other, "a", md5_hex("1")), IsEmpty());
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
   const auto started = node.run(service::put_gray_release(
-      node.context(), node.admin_context(),
+      node.services(), node.admin_context(),
       {.address = address, .name = "canary", .content = "2", .rule = GrayRule{.labels = {"zone=a"}}}));
   ASSERT_TRUE(started) << started.error().message;
   node.run_until_idle();
@@ -207,7 +207,7 @@ TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
   EXPECT_EQ(send_request(labelled, "ConfigQueryRequest", config("a")).body.at("content"), "2");
   EXPECT_EQ(send_request(other, "ConfigQueryRequest", config("a")).body.at("content"), "1");
   EXPECT_THAT(listen(labelled, "a", md5_hex("2")), IsEmpty());
-  ASSERT_TRUE(node.run(service::abandon_gray_release(node.context(), node.admin_context(), address, "canary", "", {})));
+  ASSERT_TRUE(node.run(service::abandon_gray_release(node.services(), node.admin_context(), address, "canary", "", {})));
   node.run_until_idle();
   EXPECT_THAT(labelled.peer->pushed(), ElementsAre("a"));
   EXPECT_THAT(other.peer->pushed(), IsEmpty());
@@ -216,7 +216,7 @@ TEST_F(NacosClients, AreNotifiedOfTheirGrayReleases) {
 
 TEST_F(NacosClients, AreListedWithTheAddressThatTheySend) {
   service::InstanceRegistry instances;
-  node.context().instances = &instances;
+  node.services().instances = &instances;
   Connection writer = connect(), client = connect(false);
   publish(writer, "a", "1");
   const std::string metadata =
@@ -280,8 +280,8 @@ TEST_F(NacosClients, AreNotNotifiedAgainOfAConfigThatTheyMayNotRead) {
   EXPECT_EQ(send_request(client, "ConfigBatchListenRequest", listening, li).body.at("resultCode"), 200);
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/a").value();
   const service::PublishRequest secret{
-      .address = address, .content = "2", .format = {}, .secret = true, .comment = {}, .expected = {}};
-  ASSERT_TRUE(node.run(service::publish(node.context(), node.admin_context(), secret)));
+      .address = address, .content = "2", .format = {}, .secret = true, .comment = {}, .expected_revision = {}};
+  ASSERT_TRUE(node.run(service::publish(node.services(), node.admin_context(), secret)));
   node.run_until_idle();
   EXPECT_THAT(client.peer->pushed(), ElementsAre("a"));
   EXPECT_EQ(send_request(client, "ConfigQueryRequest", config("a"), li).body.at("errorCode"), 403);
@@ -305,7 +305,7 @@ TEST_F(NacosClients, AreDisconnectedWithoutAPushWhenTheirPermissionEnds) {
   publish(writer, "a", "1");
   Connection stays = listener("li", 1h), deleted = listener("wu", 1h), without_role = listener("mei", 1h),
              expired = listener("tom", 1s);
-  ASSERT_TRUE(node.run(service::delete_user(node.context(), node.admin_context(), "wu")));
+  ASSERT_TRUE(node.run(service::delete_user(node.services(), node.admin_context(), "wu")));
   node.change_grant("mei", viewer, true);
   node.clock().advance(1s);
   publish(writer, "a", "2");

@@ -22,11 +22,11 @@ Task<Result<http::Response>> authenticate_and_dispatch(RouteContext& route_conte
   std::string authorization = std::move(credential.authorization);
   std::optional<service::FreshnessProof> current;
   if (!is_read_request(request)) {
-    CO_TRY(current, co_await service::ensure_fresh(
+    CO_TRY(current, co_await service::ensure_fresh_state(
                         services, {.authorization = authorization, .client_ip = request.remote_address}));
   }
   if (credential.needs_login()) {
-    CO_TRY(authorization, co_await route_context.logins.log_in(make_unauthenticated_context(services, request), std::move(credential)));
+    CO_TRY(authorization, co_await route_context.login_cache.log_in(make_unauthenticated_context(services, request), std::move(credential)));
   }
   CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   if (current) current->attach_to(ctx);

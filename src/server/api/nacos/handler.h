@@ -18,7 +18,7 @@ namespace cc::api::nacos {
 struct RouteContext {
   service::ServiceContext& services;
   NameMappingPtr name_mapping;
-  LoginCache logins{services};
+  LoginCache login_cache{services};
 };
 using RouteContextPtr = std::shared_ptr<RouteContext>;
 
@@ -41,10 +41,10 @@ http::Handler make_handler(RouteContextPtr route_context, RouteHandler handler, 
 http::Handler make_write_handler(const RouteContextPtr& route_context, RouteHandler handler, ApiVersion version);
 
 // For the routes of all versions.
-Task<Result<http::Response>> post_config(HttpExchange& exchange);
-Task<Result<http::Response>> delete_config(HttpExchange& exchange);
-Task<Result<http::Response>> get_beta(HttpExchange& exchange);
-Task<Result<http::Response>> delete_beta(HttpExchange& exchange);
+Task<Result<http::Response>> handle_post_config(HttpExchange& exchange);
+Task<Result<http::Response>> handle_delete_config(HttpExchange& exchange);
+Task<Result<http::Response>> handle_get_beta(HttpExchange& exchange);
+Task<Result<http::Response>> handle_delete_beta(HttpExchange& exchange);
 
 void add_config_routes(http::Router& router, const RouteContextPtr& route_context);
 void add_admin_routes(http::Router& router, const RouteContextPtr& route_context);

@@ -12,7 +12,7 @@ namespace cc::api::nacos {
 void add_health_routes(http::Router& router, service::ServiceContext& services) {
   const auto add = [&](std::string path, auto respond) {
     router.add(
-        http::Method::get, std::move(path), [respond](http::Request&) { return make_ready_response(respond()); }, http::HandlerCost::bounded);
+        http::Method::get, std::move(path), [respond](http::Request&) { return make_ready_task(respond()); }, http::HandlerCost::bounded);
   };
   for (const auto& [prefix, version] :
        {std::pair("/nacos/v1/console/health/", ApiVersion::v1), std::pair("/nacos/v2/console/health/", ApiVersion::v2),

@@ -24,7 +24,7 @@ void add_test_routes(http::Router& router, service::ServiceContext& services) {
 
 class NacosHttp : public testing::Test {
  protected:
-  static std::string text(const http::Response& response) { return std::string(response.bytes()); }
+  static std::string text(const http::Response& response) { return std::string(response.body()); }
 
   static std::string at(const std::string& data_id, const std::string& more = "") {
     return "/nacos/v1/cs/configs?dataId=" + data_id + "&group=shop" + more;
@@ -38,7 +38,7 @@ class NacosHttp : public testing::Test {
   native::TestApi::PendingResponse poll(std::string_view listened, const native::TestApi::Headers& more = {}) {
     native::TestApi::Headers headers{{"Long-Pulling-Timeout", "30000"}};
     headers.insert(headers.end(), more.begin(), more.end());
-    return api.start(Method::post, "/nacos/v1/cs/configs/listener",
+    return api.start_request(Method::post, "/nacos/v1/cs/configs/listener",
                      "Listening-Configs=" + percent_encode(listened) + "&", headers);
   }
 
@@ -139,7 +139,7 @@ TEST_F(NacosHttp, AcceptsATokenInTheQueryOrTheForm) {
 }
 
 TEST_F(NacosHttp, HidesSecretConfigsWithoutPermission) {
-  api.node.context().instances = nullptr;
+  api.node.services().instances = nullptr;
   ASSERT_TRUE(publish("a", "hunter2").status == 200u);
   log::Command command;
   auto& config = *command.mutable_publish_configs()->add_configs();
@@ -171,11 +171,11 @@ TEST_F(NacosHttp, AnswersAPollWithAnOldChecksumImmediately) {
   EXPECT_EQ(text(poll("a\x02shop\x02old\x01"
                       "b\x02shop\x02" +
                       latest + "\x01")
-                     ->value()),
+                     ->wait_for_result()),
             "a%02shop%01\n");
-  EXPECT_EQ(text(poll("a\x02shop\x02\x02public\x01")->value()), "a%02shop%02public%01\n");
-  EXPECT_EQ(text(poll("a\x02shop\x02\x02\x01")->value()), "a%02shop%01\n") << "as Python writes no namespace";
-  EXPECT_EQ(text(poll("a\x02shop\x02" + latest + "\x01", {{"Long-Pulling-Timeout-No-Hangup", "true"}})->value()), "");
+  EXPECT_EQ(text(poll("a\x02shop\x02\x02public\x01")->wait_for_result()), "a%02shop%02public%01\n");
+  EXPECT_EQ(text(poll("a\x02shop\x02\x02\x01")->wait_for_result()), "a%02shop%01\n") << "as Python writes no namespace";
+  EXPECT_EQ(text(poll("a\x02shop\x02" + latest + "\x01", {{"Long-Pulling-Timeout-No-Hangup", "true"}})->wait_for_result()), "");
   EXPECT_EQ(api.post("/nacos/v1/cs/configs/listener", "x=1").status, 400u);
 }
 
@@ -186,13 +186,13 @@ TEST_F(NacosHttp, AnswersAPollAfterAChange) {
   api.node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   publish("a", "1");
-  EXPECT_EQ(text(waiting->value()), "a%02shop%01\n");
+  EXPECT_EQ(text(waiting->wait_for_result()), "a%02shop%01\n");
 
   const auto removed = poll("a\x02shop\x02" + md5_hex("1") + "\x01");
   api.node.run_until_idle();
   EXPECT_FALSE(removed->done());
   api.send(Method::delete_, at("a"));
-  EXPECT_EQ(text(removed->value()), "a%02shop%01\n");
+  EXPECT_EQ(text(removed->wait_for_result()), "a%02shop%01\n");
 }
 
 TEST_F(NacosHttp, DoesNotSendOlderContentThanTheClientHas) {
@@ -202,10 +202,10 @@ TEST_F(NacosHttp, DoesNotSendOlderContentThanTheClientHas) {
   const auto waiting = poll("a\x02shop\x02" + md5_hex("newer") + "\x01");
   api.node.run_until_idle();
   EXPECT_FALSE(waiting->done()) << "perhaps the client has something newer";
-  EXPECT_EQ(text(poll("a\x02shop\x02\x01")->value()), "a%02shop%01\n") << "anything is newer than nothing";
+  EXPECT_EQ(text(poll("a\x02shop\x02\x01")->wait_for_result()), "a%02shop%01\n") << "anything is newer than nothing";
   api.node.cluster().leaderless = false;
   publish("a", "2");
-  EXPECT_EQ(text(waiting->value()), "a%02shop%01\n");
+  EXPECT_EQ(text(waiting->wait_for_result()), "a%02shop%01\n");
 }
 
 TEST_F(NacosHttp, ReportsNoOlderContentAtTheEndOfAWait) {
@@ -217,7 +217,7 @@ TEST_F(NacosHttp, ReportsNoOlderContentAtTheEndOfAWait) {
   EXPECT_FALSE(waiting->done());
   api.node.clock().advance(std::chrono::minutes(1));
   api.node.change_grant("admin", {.role = Role::viewer, .scope = {}});  // wakes the request
-  EXPECT_EQ(text(waiting->value()), "");
+  EXPECT_EQ(text(waiting->wait_for_result()), "");
 }
 
 TEST_F(NacosHttp, WrapsResponsesOfLaterApiVersions) {

@@ -31,7 +31,7 @@ http::Response token_response(const service::ServiceContext& services, std::stri
                                                       {"tokenTtl", std::max<std::int64_t>(ttl.count(), 1)},
                                                       {"globalAdmin", is_admin},
                                                       {"username", user}}));
-  response.header("Cache-Control", "no-store");
+  response.add_header("Cache-Control", "no-store");
   return response;
 }
 
@@ -45,7 +45,7 @@ Result<http::Response> log_in_with_access_key(service::ServiceContext& services,
     TRYV(services.sessions.check_anonymous_rate_limit(request.remote_address, services.clock.now()));
     return fail(session.error());
   }
-  TRY(const auto caller, (*session)->caller(services.user_directory, now));
+  TRY(const auto caller, (*session)->resolve_caller(services.user_directory, now));
   Timestamp expires = now + kAccessKeyTokenTtl;
   if (caller->expires_at != Timestamp{}) expires = std::min(expires, caller->expires_at);
   return token_response(services, key, user, expires);

@@ -60,7 +60,7 @@ Result<Poll> prepare_poll(service::ServiceContext& services, const NameMapping& 
     poll.watch_keys.push_back({.address = address->to_string(), .is_prefix = false, .after_revision = services.view.revision()});
     if (const auto md5 = find_content_md5(services, ctx, *address, poll.instance)) {
       requester.requested_names = config.config_id.to_requested_names();
-      poll.instance_wait.add(services, requester, poll.watch_keys.back().address,
+      poll.instance_wait.track(services, requester, poll.watch_keys.back().address,
                              {.kind = kind, .known_revision = infer_client_revision(services, *md5, config.md5)});
     }
     poll.listened.push_back(std::move(config));
@@ -84,7 +84,7 @@ std::string collect_changes(const service::ServiceContext& services, const ident
   std::string lines;
   for (std::size_t i = 0; i < poll.listened.size(); ++i) {
     const ListeningConfig& config = poll.listened[i];
-    const auto md5 = find_content_md5(services, ctx, ConfigAddress::from_parts(split_address(poll.watch_keys[i].address)), poll.instance);
+    const auto md5 = find_content_md5(services, ctx, ConfigAddress::from_parts(split_config_address(poll.watch_keys[i].address)), poll.instance);
     const bool differs = md5 && *md5 != config.md5;
     if (differs && (is_up_to_date || config.md5.empty() || has_changed(services, poll.watch_keys[i], poll.instance)))
       lines += encode_changed_config(config);
@@ -102,7 +102,7 @@ http::Response changes_response(std::string lines) {
 Task<http::Response> wait_for_changes(service::ServiceContext& services, Poll poll, SteadyTime deadline, bool is_up_to_date) {
   service::Watch watch(services, poll.session, poll.instance, poll.watch_keys, std::move(poll.instance_wait));
   deadline = watch.clamp_deadline(deadline);
-  for (;; watch.advance(services.view.revision())) {
+  for (;; watch.advance_to(services.view.revision())) {
     while (watch.prepare_wait(poll.mappings == services.mappings ? deadline : SteadyTime::min()))
       co_await watch.async_wait();
     if (poll.mappings != services.mappings) co_return changes_response({});
@@ -118,14 +118,14 @@ Task<http::Response> listen(RouteContext& route_context, http::Request& request,
                             std::string_view listened) {
   service::ServiceContext& services = route_context.services;
   auto poll = prepare_poll(services, *route_context.name_mapping, request, authorization, listened);
-  if (!poll) return make_ready_response(error_response(ApiVersion::v1, poll.error()));
-  const auto& caller = poll->session->caller(services.user_directory, services.clock.wall_time());
-  if (!caller) return make_ready_response(error_response(ApiVersion::v1, caller.error()));
+  if (!poll) return make_ready_task(error_response(ApiVersion::v1, poll.error()));
+  const auto& caller = poll->session->resolve_caller(services.user_directory, services.clock.wall_time());
+  if (!caller) return make_ready_task(error_response(ApiVersion::v1, caller.error()));
   const bool is_up_to_date = !services.cluster->is_stale();
   std::string lines = collect_changes(services, *caller, *poll, is_up_to_date);
   if (!lines.empty()) return respond_after_propagation(services, changes_response(std::move(lines)));
-  if (!poll->wait) return make_ready_response(changes_response({}));
-  const std::chrono::milliseconds max_wait = is_up_to_date ? service::kMaxWait : kMaxStalePoll;
+  if (!poll->wait) return make_ready_task(changes_response({}));
+  const std::chrono::milliseconds max_wait = is_up_to_date ? service::kMaxWatchTimeout : kMaxStalePoll;
   const SteadyTime deadline = request.start_long_poll(services.clock.now() + std::min(*poll->wait, max_wait));
   return wait_for_changes(services, *std::move(poll), deadline, is_up_to_date);
 }
@@ -133,7 +133,7 @@ Task<http::Response> listen(RouteContext& route_context, http::Request& request,
 Task<http::Response> log_in_and_listen(RouteContext& route_context, http::Request& request, Credential credential,
                                        std::string listened) {
   const auto authorization =
-      co_await route_context.logins.log_in(make_unauthenticated_context(route_context.services, request), std::move(credential));
+      co_await route_context.login_cache.log_in(make_unauthenticated_context(route_context.services, request), std::move(credential));
   if (!authorization) co_return error_response(ApiVersion::v1, authorization.error());
   // The text of the list is freed before the wait.
   Task<http::Response> response = listen(route_context, request, *authorization, std::string(std::move(listened)));

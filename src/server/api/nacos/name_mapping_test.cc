@@ -9,7 +9,7 @@ namespace {
 
 TEST(NacosNames, RejectsNamesThatNacosRejects) {
   service::TestNode node;
-  const NameMapping names(node.context());
+  const NameMapping names(node.services());
   for (const ConfigId& invalid : {ConfigId{.tenant = "", .group = "", .data_id = "a"}, ConfigId{"", "g", ""},
                                  ConfigId{"", "g", "a/b"}, ConfigId{"a b", "g", "a"}, ConfigId{"", "g", ".."}}) {
     const auto address = names.resolve(invalid);

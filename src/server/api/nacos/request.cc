@@ -31,7 +31,7 @@ std::string find_parameter_ignoring_case(const http::Request& request, std::stri
   for (std::size_t at = target.find('?'); at != std::string_view::npos; at = target.find('&', at + 1)) {
     const std::string_view sent = target.substr(at + 1, name.size());
     if (equals_ignore_case(sent, name) && target.substr(at + 1 + sent.size()).starts_with('='))
-      return request.query(sent).value_or("");
+      return request.query_param(sent).value_or("");
   }
   return "";
 }
@@ -111,8 +111,8 @@ RequestParameters::RequestParameters(http::Request& request) : request_(request)
 }
 
 std::string RequestParameters::get(std::string_view name) const {
-  if (auto value = request_.query(name); value && !value->empty()) return *std::move(value);
-  return form_.query(name).value_or("");
+  if (auto value = request_.query_param(name); value && !value->empty()) return *std::move(value);
+  return form_.query_param(name).value_or("");
 }
 
 std::string RequestParameters::get(std::string_view name, std::string_view fallback_name) const {
@@ -180,7 +180,7 @@ std::optional<std::chrono::milliseconds> parse_poll_timeout(const http::Request&
   if (header.empty() || request.header("Long-Pulling-Timeout-No-Hangup") == "true") return std::nullopt;
   const auto number = parse_uint(header, "Long-Pulling-Timeout");
   if (!number) return std::nullopt;
-  constexpr std::chrono::milliseconds max_wait = service::kMaxWait;
+  constexpr std::chrono::milliseconds max_wait = service::kMaxWatchTimeout;
   const auto requested = number.value() >= std::uint64_t(max_wait.count())
                          ? max_wait
                          : std::chrono::milliseconds(static_cast<std::int64_t>(number.value()));

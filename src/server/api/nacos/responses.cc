@@ -44,7 +44,7 @@ json::object config_details_json(const service::RequestContext& ctx, const Relea
           {"content", service::reveal_content(ctx, release)},
           {"contentType", config_type(release)},
           {"md5", release.md5},
-          {"lastModified", release.time.time_since_epoch().count()},
+          {"lastModified", release.published_at.time_since_epoch().count()},
           {"encryptedDataKey", release.encrypted_data_key},
           {"beta", release.gray_name == kBetaReleaseName}};
 }
@@ -60,12 +60,12 @@ http::Response config_response(const service::RequestContext& ctx, ApiVersion ve
   if (version == ApiVersion::v3) return data_response(config_details_json(ctx, *release));
   http::Response response(200);
   mark_untrusted_content(response, "text/plain;charset=UTF-8");
-  response.header("Config-Type", config_type(*release))
-      .header("Content-MD5", release->md5)
-      .header("Encrypted-Data-Key", release->encrypted_data_key)
-      .header("Cache-Control", "no-cache,no-store");
-  if (release->gray_name == kBetaReleaseName) response.header("isBeta", "true");
-  response.content(std::move(release));
+  response.add_header("Config-Type", config_type(*release))
+      .add_header("Content-MD5", release->md5)
+      .add_header("Encrypted-Data-Key", release->encrypted_data_key)
+      .add_header("Cache-Control", "no-cache,no-store");
+  if (release->gray_name == kBetaReleaseName) response.add_header("isBeta", "true");
+  response.set_release_body(std::move(release));
   return response;
 }
 
@@ -90,7 +90,7 @@ http::Response error_response(ApiVersion version, const Error& error) {
   const unsigned status = error.code == Code::unauthenticated ? 403 : native.status;
   http::Response response = version == ApiVersion::v1 ? http::Response::text(status, error.message)
                                                    : envelope_response(status, to_nacos_code(error.code), error.message, nullptr);
-  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.header("Retry-After", after);
+  if (const std::string_view after = native.header("Retry-After"); !after.empty()) response.add_header("Retry-After", after);
   return response;
 }
 

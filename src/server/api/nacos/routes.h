@@ -21,7 +21,7 @@ namespace cc::api::nacos {
 using NameMappingPtr = std::shared_ptr<const NameMapping>;
 
 // `services` must outlive the router; both belong to one I/O thread.
-void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& names);
+void add_routes(http::Router& router, service::ServiceContext& services, const NameMappingPtr& name_mapping);
 
 extern const Protocol kProtocol;
 

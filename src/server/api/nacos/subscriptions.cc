@@ -18,7 +18,7 @@ struct Topic {
   std::string address;                 // the key of the config
   std::optional<std::string> md5;  // published_md5() when clients were last told
   Revision seen_revision = 0;               // revision of the view at that time
-  Revision wake_revision = 0;              // revision of the view when it was added to SubscriptionRegistry::changed_
+  Revision wake_revision = 0;              // revision of the view when it was added to SubscriptionRegistry::changed_topics_
   bool was_gray = false;           // there were gray releases at that time
   view::Waiter waiter;
   boost::intrusive::list<Subscription, boost::intrusive::constant_time_size<false>> subscriptions;
@@ -44,16 +44,16 @@ constexpr auto kMinConnectionAge = 1h;
 constexpr auto kDrainWindow = 1s;  // when the node is stopping
 
 // "" if the config does not exist. Nothing for a secret: a push that is left out would confirm a guess.
-std::optional<std::string> published_md5(const view::View& view, std::string_view address) {
+std::optional<std::string> published_md5(const view::ConfigView& view, std::string_view address) {
   const ReleasePtr release = view.find(address);
   if (!release || release->deleted) return "";
   return release->secret ? std::nullopt : std::optional(release->md5);
 }
 
 // Whether different clients may get different content.
-bool is_gray(const view::View& view, std::string_view address) {
+bool is_gray(const view::ConfigView& view, std::string_view address) {
   const view::PackedRelease* const release = view.find_packed(address);
-  return release != nullptr && release->gray() != nullptr;
+  return release != nullptr && release->gray_releases() != nullptr;
 }
 
 // Matches every change, whichever instances get it.
@@ -74,7 +74,7 @@ Subscriber::Subscriber(SubscriptionRegistry& registry, grpc::Peer& peer, Instanc
     : registry_(registry),
       peer_(peer),
       instance_(std::move(instance)),
-      memory_(registry.services_.watch_memory),
+      memory_reservation_(registry.services_.watch_memory),
       last_contact_(registry.services_.clock.now()) {
   redirect_at_ = last_contact_ + (registry.is_draining_ ? SteadyTime::duration(kDrainWindow) : kMinConnectionAge + jitter(this, kMinConnectionAge));
   registry_.subscribers_.push_back(*this);
@@ -106,8 +106,8 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& 
   topic.subscriptions.push_back(it->second);
   const std::size_t bytes = service::WatchMemoryBudget::estimate_bytes(topic.address);
   const identity::Owner owner = session->owner();
-  auto result = memory_.check_capacity(owner, bytes);
-  memory_.add(owner, bytes);
+  auto result = memory_reservation_.check_capacity(owner, bytes);
+  memory_reservation_.grow(owner, bytes);
   if (subscriptions_.size() > service::kMaxWatchKeys)
     result = fail(Code::exhausted, fmt::format("a client may listen to {} configs", service::kMaxWatchKeys));
   if (!result) unsubscribe(it);
@@ -115,20 +115,20 @@ Result<> Subscriber::listen(const service::SessionPtr& session, const ConfigId& 
 }
 
 // The configs are checked only when the session has a new caller: after a change of users, keys or roles.
-bool Subscriber::can_read_all() {
+bool Subscriber::can_read_all_topics() {
   if (subscriptions_.empty()) return true;
-  const auto& caller = session_->caller(registry_.services_.user_directory, registry_.services_.clock.wall_time());
+  const auto& caller = session_->resolve_caller(registry_.services_.user_directory, registry_.services_.clock.wall_time());
   if (!caller) return false;
   if (*caller == authorized_caller_) return true;
   for (const auto& subscription : subscriptions_) {
-    const AddressParts scope = split_address(subscription.first->address);
+    const ConfigAddressParts scope = split_config_address(subscription.first->address);
     if (!(*caller)->has_permission(Permission::read, scope.environment, scope.application)) return false;
   }
   authorized_caller_ = *caller;
   return true;
 }
 
-Subscription* Subscriber::find(const ConfigId& config_id) {
+Subscription* Subscriber::find_subscription(const ConfigId& config_id) {
   const auto topic = registry_.topics_.find(config_id);
   if (topic == registry_.topics_.end()) return nullptr;
   const auto it = subscriptions_.find(topic->second.get());
@@ -140,60 +140,60 @@ void Subscriber::stop_listening(const ConfigId& config_id) {
   if (topic == registry_.topics_.end()) return;
   const auto it = subscriptions_.find(topic->second.get());
   if (it == subscriptions_.end()) return;
-  it->second.instance_wait.set_pending(false);
+  it->second.instance_wait.set_response_pending(false);
   unsubscribe(it);
 }
 
 void Subscriber::record_wait(const service::Requester& requester, const ConfigId& config_id, Revision client_revision) {
-  Subscription* const subscription = find(config_id);
+  Subscription* const subscription = find_subscription(config_id);
   if (subscription == nullptr) return;
   service::InstanceWait wait;
-  wait.add(registry_.services_, requester, registry_.topics_.at(config_id)->address,
+  wait.track(registry_.services_, requester, registry_.topics_.at(config_id)->address,
            {.kind = service::PollRequest::Kind::subscription, .known_revision = client_revision});
-  wait.set_pending(true);
-  subscription->instance_wait.set_pending(false);
+  wait.set_response_pending(true);
+  subscription->instance_wait.set_response_pending(false);
   subscription->instance_wait = std::move(wait);
 }
 
 bool Subscriber::needs_wait_record(const ConfigId& config_id) {
-  const Subscription* const subscription = find(config_id);
+  const Subscription* const subscription = find_subscription(config_id);
   return subscription != nullptr && subscription->instance_wait.empty();
 }
 
 void Subscriber::unsubscribe(std::map<Topic*, Subscription>::iterator it) {
   Topic& topic = *it->first;
-  if (it->second.is_pending) --pending_count_;
-  memory_.remove(service::WatchMemoryBudget::estimate_bytes(topic.address));
+  if (it->second.is_push_pending) --pending_push_count_;
+  memory_reservation_.shrink(service::WatchMemoryBudget::estimate_bytes(topic.address));
   subscriptions_.erase(it);  // also removes it from the topic's list
   if (!topic.subscriptions.empty()) return;
-  std::ranges::replace(registry_.changed_, &topic, nullptr);
+  std::ranges::replace(registry_.changed_topics_, &topic, nullptr);
   registry_.topics_.erase(registry_.topics_.find(topic.config_id));
 }
 
 void Subscriber::mark_fetched(const ConfigId& config_id) {
-  Subscription* subscription = find(config_id);
-  if (subscription == nullptr || !subscription->is_pending) return;
-  subscription->is_pending = false;
-  --pending_count_;
+  Subscription* subscription = find_subscription(config_id);
+  if (subscription == nullptr || !subscription->is_push_pending) return;
+  subscription->is_push_pending = false;
+  --pending_push_count_;
   push_retries_ = 0;
 }
 
 void Subscriber::mark_pending(Subscription& subscription) {
-  if (pending_count_ == 0) {
+  if (pending_push_count_ == 0) {
     notified_at_ = registry_.services_.clock.now();
     push_retries_ = 0;
   }
-  if (!std::exchange(subscription.is_pending, true)) ++pending_count_;
+  if (!std::exchange(subscription.is_push_pending, true)) ++pending_push_count_;
   registry_.schedule_check(kFastCheckInterval);
 }
 
 void Subscriber::schedule_push(const ConfigId& config_id) {
-  if (Subscription* subscription = find(config_id)) mark_pending(*subscription);
+  if (Subscription* subscription = find_subscription(config_id)) mark_pending(*subscription);
 }
 
 // --- Subscriptions ---
 
-SubscriptionRegistry::SubscriptionRegistry(service::ServiceContext& services) : services_(services), timer_(services.io) {}
+SubscriptionRegistry::SubscriptionRegistry(service::ServiceContext& services) : services_(services), check_timer_(services.io) {}
 
 SubscriptionRegistry::~SubscriptionRegistry() = default;
 
@@ -216,30 +216,30 @@ void SubscriptionRegistry::watch(Topic& topic, std::string address) {
   register_waiter(topic);
 }
 
-void SubscriptionRegistry::on_mappings_changed(const NameMapping& names) {
+void SubscriptionRegistry::on_mappings_changed(const NameMapping& name_mapping) {
   std::vector<Topic*> moved;
   for (const auto& [config_id, topic] : topics_) {
-    const auto address = names.resolve(config_id);
+    const auto address = name_mapping.resolve(config_id);
     // Without its mapping a name may be invalid. No config has the key "", and the client's query gets the error.
     std::string text = address ? address->to_string() : "";
     if (text == topic->address) continue;
     for (Subscription& subscription : topic->subscriptions) {
-      subscription.subscriber->memory_.add(subscription.subscriber->session_->owner(), service::WatchMemoryBudget::estimate_bytes(text));
-      subscription.subscriber->memory_.remove(service::WatchMemoryBudget::estimate_bytes(topic->address));
+      subscription.subscriber->memory_reservation_.grow(subscription.subscriber->session_->owner(), service::WatchMemoryBudget::estimate_bytes(text));
+      subscription.subscriber->memory_reservation_.shrink(service::WatchMemoryBudget::estimate_bytes(topic->address));
       subscription.subscriber->authorized_caller_.reset();
-      subscription.instance_wait.set_pending(false);
+      subscription.instance_wait.set_response_pending(false);
       subscription.instance_wait = {};
       subscription.subscriber->mark_pending(subscription);
     }
     services_.view.remove_waiter(topic->waiter);
-    std::ranges::replace(changed_, topic.get(), nullptr);
+    std::ranges::replace(changed_topics_, topic.get(), nullptr);
     watch(*topic, std::move(text));
     moved.push_back(topic.get());
   }
   for (Topic* topic : moved) {
     const std::string push = encode_push(*topic);
     for (Subscription& subscription : topic->subscriptions) {
-      if (subscription.subscriber->can_read_all()) subscription.subscriber->peer_.send(push);
+      if (subscription.subscriber->can_read_all_topics()) subscription.subscriber->peer_.send(push);
     }
   }
   for (auto it = subscribers_.begin(); it != subscribers_.end();) {
@@ -252,33 +252,33 @@ void SubscriptionRegistry::register_waiter(Topic& topic) {
   const view::WatchKey watch_key{.address = topic.address, .is_prefix = false, .after_revision = services_.view.revision()};
   const auto wake = [this, &topic] {
     topic.wake_revision = services_.view.revision();
-    changed_.push_back(&topic);
-    if (changed_.size() == 1) push_after_propagation(topic.wake_revision);  // otherwise that was done for the first of them
+    changed_topics_.push_back(&topic);
+    if (changed_topics_.size() == 1) push_after_propagation(topic.wake_revision);  // otherwise that was done for the first of them
   };
   services_.view.wait_for_change(topic.waiter, {&watch_key, 1}, wake, kAnyInstance);
 }
 
 std::string SubscriptionRegistry::encode_push(const Topic& topic) {
   const auto& [tenant, group, data_id] = topic.config_id;
-  std::string json = fmt::format(R"({{"headers":{{}},"requestId":"{}","dataId":{},"group":{})", next_id(),
+  std::string json = fmt::format(R"({{"headers":{{}},"requestId":"{}","dataId":{},"group":{})", next_request_id(),
                                  quote_json(data_id), quote_json(group));
   if (!tenant.empty()) json += R"(,"tenant":)" + quote_json(tenant);
   return encode_payload("ConfigChangeNotifyRequest", json += R"(,"module":"config"})");
 }
 
 void SubscriptionRegistry::push_after_propagation(Revision revision) {
-  service::on_propagated(services_, revision, [self = std::weak_ptr(self_)] {
+  service::run_after_propagation(services_, revision, [self = std::weak_ptr(self_)] {
     if (const auto registry = self.lock()) (*registry)->push_changes();
   });
 }
 
 void SubscriptionRegistry::push_changes() {
   const Revision propagated = service::propagated_revision(services_);
-  for (Topic* topic : std::exchange(changed_, {})) {
+  for (Topic* topic : std::exchange(changed_topics_, {})) {
     if (topic == nullptr) continue;
     if (topic->wake_revision > propagated) {
-      changed_.push_back(topic);
-      if (changed_.size() == 1) push_after_propagation(topic->wake_revision);
+      changed_topics_.push_back(topic);
+      if (changed_topics_.size() == 1) push_after_propagation(topic->wake_revision);
       continue;
     }
     register_waiter(*topic);
@@ -287,7 +287,7 @@ void SubscriptionRegistry::push_changes() {
     const bool was_gray = std::exchange(topic->was_gray, is_gray(services_.view, topic->address));
     if (!topic->was_gray && !was_gray && md5 && md5 == topic->md5) {  // the same text was published again
       for (Subscription& subscription : topic->subscriptions) {
-        if (!subscription.is_pending) subscription.instance_wait.record_delivery(topic->address);
+        if (!subscription.is_push_pending) subscription.instance_wait.record_delivery(topic->address);
       }
       continue;
     }
@@ -298,7 +298,7 @@ void SubscriptionRegistry::push_changes() {
         continue;
       subscription.subscriber->mark_pending(subscription);
       // If it is not sent, check_client() repeats it or disconnects the client.
-      if (subscription.subscriber->can_read_all()) subscription.subscriber->peer_.send(push);
+      if (subscription.subscriber->can_read_all_topics()) subscription.subscriber->peer_.send(push);
     }
   }
 }
@@ -307,8 +307,8 @@ void SubscriptionRegistry::schedule_check(std::chrono::milliseconds delay) {
   const bool is_fast = delay < kCheckInterval;
   if (is_fast && fast_check_scheduled_) return;
   fast_check_scheduled_ = is_fast;
-  timer_.expires_after(delay);
-  timer_.async_wait([self = std::weak_ptr(self_)](const boost::system::error_code& error) {
+  check_timer_.expires_after(delay);
+  check_timer_.async_wait([self = std::weak_ptr(self_)](const boost::system::error_code& error) {
     const auto registry = error ? nullptr : self.lock();
     if (registry) (*registry)->check_clients();
   });
@@ -323,7 +323,7 @@ void SubscriptionRegistry::check_clients() {
     Subscriber& subscriber = *it++;
     if (misses_changes) subscriber.redirect_at_ = std::min(subscriber.redirect_at_, now + kCheckInterval);
     check_client(subscriber, now);
-    any_pending = any_pending || subscriber.pending_count_ != 0;
+    any_pending = any_pending || subscriber.pending_push_count_ != 0;
   }
   fast_check_scheduled_ = false;
   if (!subscribers_.empty()) schedule_check(any_pending || is_draining_ ? kFastCheckInterval : kCheckInterval);
@@ -331,20 +331,20 @@ void SubscriptionRegistry::check_clients() {
 
 void SubscriptionRegistry::check_client(Subscriber& subscriber, SteadyTime now) {
   const SteadyTime::duration idle = now - subscriber.last_contact_;
-  if ((idle >= kIdleTimeout && subscriber.probe_sent_) || !subscriber.can_read_all()) return subscriber.peer_.close();
+  if ((idle >= kIdleTimeout && subscriber.probe_sent_) || !subscriber.can_read_all_topics()) return subscriber.peer_.close();
   if (idle >= kProbeAfterIdle && !subscriber.probe_sent_)
     subscriber.probe_sent_ = subscriber.send("ClientDetectionRequest",
-                              fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_id()));
+                              fmt::format(R"({{"headers":{{}},"requestId":"{}","module":"internal"}})", next_request_id()));
   if (now >= subscriber.redirect_at_) {
     subscriber.redirect_at_ = now + kMinConnectionAge;
     if (!services_.cluster->is_single_node()) subscriber.send("ConnectResetRequest", kConnectResetJson);
   }
   const auto repeat_after = subscriber.push_retries_ < kMaxFastRetries ? std::chrono::milliseconds(kRetryDelay) : kSlowRetryDelay;
-  if (subscriber.pending_count_ == 0 || idle < kQuietPeriod || now - subscriber.notified_at_ < repeat_after) return;
+  if (subscriber.pending_push_count_ == 0 || idle < kQuietPeriod || now - subscriber.notified_at_ < repeat_after) return;
   subscriber.notified_at_ = now;
   if (subscriber.push_retries_ < kMaxFastRetries) ++subscriber.push_retries_;
   for (const auto& [topic, subscription] : subscriber.subscriptions_) {
-    if (subscription.is_pending && !subscriber.peer_.send(encode_push(*topic))) break;
+    if (subscription.is_push_pending && !subscriber.peer_.send(encode_push(*topic))) break;
   }
 }
 

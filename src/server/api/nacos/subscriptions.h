@@ -36,7 +36,7 @@ using ListHook = boost::intrusive::list_base_hook<boost::intrusive::link_mode<bo
 // The subscription of one client to one config.
 struct Subscription : ListHook {
   Subscriber* subscriber = nullptr;
-  bool is_pending = false;                    // changed, and not fetched since
+  bool is_push_pending = false;                    // changed, and not fetched since
   service::InstanceWait instance_wait{};  // the end of the connection breaks it off
 };
 
@@ -72,21 +72,21 @@ class Subscriber : public ListHook {
  private:
   friend class SubscriptionRegistry;
   void unsubscribe(std::map<Topic*, Subscription>::iterator it);
-  Subscription* find(const ConfigId& config_id);
+  Subscription* find_subscription(const ConfigId& config_id);
   void mark_pending(Subscription& subscription);
-  bool can_read_all();
+  bool can_read_all_topics();
   bool send(std::string_view type, std::string_view json);
 
   SubscriptionRegistry& registry_;
   grpc::Peer& peer_;
   InstanceIdentity instance_;
-  service::WatchMemoryBudget::Reservation memory_;
+  service::WatchMemoryBudget::Reservation memory_reservation_;
   std::map<Topic*, Subscription> subscriptions_;
   service::SessionPtr session_;    // set if there are subscriptions
   identity::CallerPtr authorized_caller_;  // the last caller that was found to have all permissions
   SteadyTime last_contact_, notified_at_{},
       redirect_at_;  // `notified_at_`: when the first of the pending changes, or all of them, were pushed
-  std::uint32_t pending_count_ = 0;
+  std::uint32_t pending_push_count_ = 0;
   std::uint8_t push_retries_ = 0;  // pushes repeated without effect
   bool depends_on_mappings_ = false;
   bool probe_sent_ = false;  // a health check was sent to the client
@@ -103,7 +103,7 @@ class SubscriptionRegistry {
   // them the changes that they have missed.
   void redirect_clients();
   // Moves the subscriptions whose names now mean another config, and notifies their clients.
-  void on_mappings_changed(const NameMapping& names);
+  void on_mappings_changed(const NameMapping& name_mapping);
   std::size_t client_count() const { return client_count_; }
   std::size_t topic_count() const { return topics_.size(); }
 
@@ -118,17 +118,17 @@ class SubscriptionRegistry {
   void check_client(Subscriber& subscriber, SteadyTime now);
   void schedule_check(std::chrono::milliseconds delay);
   std::string encode_push(const Topic& topic);
-  std::string next_id() { return std::to_string(++last_id_); }
+  std::string next_request_id() { return std::to_string(++last_request_id_); }
 
   service::ServiceContext& services_;
   std::map<ConfigId, std::unique_ptr<Topic>> topics_;
-  std::vector<Topic*> changed_;  // null: no client listens to it any more
+  std::vector<Topic*> changed_topics_;  // null: no client listens to it any more
   boost::intrusive::list<Subscriber, boost::intrusive::constant_time_size<false>> subscribers_;
   std::size_t client_count_ = 0;
-  std::uint64_t last_id_ = 0;
+  std::uint64_t last_request_id_ = 0;
   bool fast_check_scheduled_ = false;  // the timer is set for clients that have not fetched a change, or are being redirected
   bool is_draining_ = false;
-  asio::steady_timer timer_;
+  asio::steady_timer check_timer_;
   const std::shared_ptr<SubscriptionRegistry*> self_ =
       std::make_shared<SubscriptionRegistry*>(this);  // posted handlers hold a weak reference
 };

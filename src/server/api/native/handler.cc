@@ -33,24 +33,24 @@ http::Response to_response(Result<http::Response> response, const http::Request&
   return rejection;
 }
 
-Task<http::Response> run_action(service::ServiceContext& services, const Action& action, service::RequestContext ctx, http::Request& request) {
-  http::Response response = to_response(co_await action(services, std::move(ctx), request), request);
+Task<http::Response> run_action(service::ServiceContext& services, const RouteHandler& route_handler, service::RequestContext ctx, http::Request& request) {
+  http::Response response = to_response(co_await route_handler(services, std::move(ctx), request), request);
   if (!is_read_request(request)) mark_if_stale(services, response);  // not the health checks
   co_return response;
 }
 
-Task<http::Response> run_write_action(service::ServiceContext& services, const Action& action, contract::AuthPolicy login,
+Task<http::Response> run_write_action(service::ServiceContext& services, const RouteHandler& route_handler, contract::AuthPolicy auth_policy,
                                    FingerprintSource fingerprint_source, http::Request& request) {
   const Result<Authorization> authorization = extract_authorization(services, request);
-  const auto current = co_await service::ensure_fresh(
+  const auto current = co_await service::ensure_fresh_state(
       services,
       {.authorization = authorization ? authorization->view() : std::string_view(), .client_ip = request.remote_address});
   if (!current) co_return http::Response::error(current.error(), request.request_id);
   Result<service::RequestContext> ctx =
-      login == contract::AuthPolicy::none ? make_anonymous_context(services, request) : authenticate(services, request, fingerprint_source);
+      auth_policy == contract::AuthPolicy::none ? make_anonymous_context(services, request) : authenticate(services, request, fingerprint_source);
   if (!ctx) co_return http::Response::error(ctx.error(), request.request_id);
   current->attach_to(*ctx);
-  co_return to_response(co_await action(services, *std::move(ctx), request), request);
+  co_return to_response(co_await route_handler(services, *std::move(ctx), request), request);
 }
 
 Task<Result<service::RequestContext>> await_read_consistency(service::ServiceContext& services, service::RequestContext ctx,
@@ -60,13 +60,13 @@ Task<Result<service::RequestContext>> await_read_consistency(service::ServiceCon
   co_return co_await api::await_read_consistency(services, std::move(ctx), request, authorization.view(), requested);
 }
 
-Task<http::Response> run_read_action(service::ServiceContext& services, const Action& action, service::RequestContext ctx,
+Task<http::Response> run_read_action(service::ServiceContext& services, const RouteHandler& route_handler, service::RequestContext ctx,
                                  http::Request& request) {
   Result<http::Response> result;
-  if (!request.query(kConsistency) && !request.query(kMinRevision)) {
-    result = co_await action(services, std::move(ctx), request);
+  if (!request.query_param(kConsistency) && !request.query_param(kMinRevision)) {
+    result = co_await route_handler(services, std::move(ctx), request);
   } else if (auto refreshed = co_await await_read_consistency(services, std::move(ctx), request); refreshed) {
-    result = co_await action(services, *std::move(refreshed), request);
+    result = co_await route_handler(services, *std::move(refreshed), request);
   } else {
     result = fail(std::move(refreshed).error());
   }
@@ -83,7 +83,7 @@ Task<http::Response> respond_with_error(Error error, http::Request& request) {
 Result<Revision> parse_if_match_revision(std::string_view if_match) {
   const auto etags = http::parse_etags(if_match);
   if (!etags || etags->tags.size() != 1) return fail(errors::IfMatchInvalid{.value = if_match});
-  std::string_view revision = etags->tags.front().opaque;
+  std::string_view revision = etags->tags.front().opaque_tag;
   for (const std::string_view tag : {service::kMaskedEtagSuffix, kRevealedEtagSuffix})
     if (revision.ends_with(tag)) revision.remove_suffix(tag.size());
   revision = revision.substr(0, revision.find(kGrayEtagSuffix));
@@ -123,18 +123,18 @@ Result<service::RequestContext> authenticate(service::ServiceContext& services, 
   return ctx;
 }
 
-http::Handler make_authenticated_handler(service::ServiceContext& services, Action action) {
-  return [&services, action = std::move(action)](http::Request& request) {
+http::Handler make_authenticated_handler(service::ServiceContext& services, RouteHandler route_handler) {
+  return [&services, route_handler = std::move(route_handler)](http::Request& request) {
     auto ctx = authenticate(services, request);
     if (!ctx) return respond_with_error(std::move(ctx).error(), request);
-    if (is_read_request(request)) return run_read_action(services, action, *std::move(ctx), request);
-    return run_action(services, action, *std::move(ctx), request);
+    if (is_read_request(request)) return run_read_action(services, route_handler, *std::move(ctx), request);
+    return run_action(services, route_handler, *std::move(ctx), request);
   };
 }
 
-http::Handler make_write_handler(service::ServiceContext& services, Action action, contract::AuthPolicy login, FingerprintSource fingerprint_source) {
-  return with_voter_forwarding(services, [&services, action = std::move(action), login, fingerprint_source](http::Request& request) {
-    return run_write_action(services, action, login, fingerprint_source, request);
+http::Handler make_write_handler(service::ServiceContext& services, RouteHandler route_handler, contract::AuthPolicy auth_policy, FingerprintSource fingerprint_source) {
+  return with_voter_forwarding(services, [&services, route_handler = std::move(route_handler), auth_policy, fingerprint_source](http::Request& request) {
+    return run_write_action(services, route_handler, auth_policy, fingerprint_source, request);
   });
 }
 
@@ -145,9 +145,9 @@ service::RequestContext make_anonymous_context(const service::ServiceContext& se
   return ctx;
 }
 
-http::Handler make_anonymous_handler(service::ServiceContext& services, Action action) {
-  return [&services, action = std::move(action)](http::Request& request) {
-    return run_action(services, action, make_anonymous_context(services, request), request);
+http::Handler make_anonymous_handler(service::ServiceContext& services, RouteHandler route_handler) {
+  return [&services, route_handler = std::move(route_handler)](http::Request& request) {
+    return run_action(services, route_handler, make_anonymous_context(services, request), request);
   };
 }
 
@@ -181,37 +181,37 @@ Result<std::optional<service::ExpectedRevision>> parse_precondition(const http::
   return service::ExpectedRevision(revision);
 }
 
-Result<> validate_query(const http::Request& request, std::span<const std::string_view> allowed) {
-  const auto unknown = request.find_unknown_query_param(allowed);
+Result<> validate_query(const http::Request& request, std::span<const std::string_view> allowed_names) {
+  const auto unknown = request.find_unknown_query_param(allowed_names);
   if (!unknown) {
     // A proxy may use another one of the duplicate parameters than this node.
     const auto repeated = request.target.contains('&') ? request.find_duplicate_query_param() : std::nullopt;
     if (!repeated) return {};
     return fail(errors::QueryParameterRepeated{.name = *repeated});
   }
-  if (allowed.empty()) return fail(errors::QueryParameterUnexpected{.name = *unknown});
-  const std::string_view near = find_closest_match(*unknown, {allowed.begin(), allowed.end()});
-  if (near.empty()) return fail(errors::QueryParameterUnknown{.name = *unknown, .known = allowed});
+  if (allowed_names.empty()) return fail(errors::QueryParameterUnexpected{.name = *unknown});
+  const std::string_view near = find_closest_match(*unknown, {allowed_names.begin(), allowed_names.end()});
+  if (near.empty()) return fail(errors::QueryParameterUnknown{.name = *unknown, .known = allowed_names});
   return fail(errors::QueryParameterMistyped{.name = *unknown, .near = near});
 }
 
-Result<> validate_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed) {
-  return validate_query(request, {allowed.begin(), allowed.size()});
+Result<> validate_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names) {
+  return validate_query(request, {allowed_names.begin(), allowed_names.size()});
 }
 
-Result<> validate_read_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed) {
-  std::vector<std::string_view> names(allowed);
+Result<> validate_read_query_names(const http::Request& request, std::initializer_list<std::string_view> allowed_names) {
+  std::vector<std::string_view> names(allowed_names);
   names.insert(names.end(), {kConsistency, kMinRevision});
   return validate_query(request, names);
 }
 
 Result<service::ReadConsistency> parse_consistency(const http::Request& request) {
   service::ReadConsistency requested;
-  if (const auto consistency = request.query(kConsistency)) {
+  if (const auto consistency = request.query_param(kConsistency)) {
     if (*consistency != "strong") return fail(errors::ConsistencyInvalid{.value = *consistency});
     requested.strong = true;
   }
-  if (const auto revision = request.query(kMinRevision)) {
+  if (const auto revision = request.query_param(kMinRevision)) {
     TRY(requested.min_revision, parse_uint(*revision, kMinRevision));
   }
   return requested;
@@ -221,12 +221,12 @@ state::ConfigFilter to_config_filter(contract::AddressFilter filter) {
   return {.environment = std::move(filter.environment),
           .application = std::move(filter.application),
           .cluster = std::move(filter.cluster),
-          .prefix = std::move(filter.name_prefix),
-          .text = {}};
+          .name_prefix = std::move(filter.name_prefix),
+          .search_text = {}};
 }
 
-void set_source_header(archive::ResultSource source, http::Response& response) {
-  response.header("X-Config-Source", std::string(archive::to_string(source)));
+void set_result_source_header(archive::ResultSource source, http::Response& response) {
+  response.add_header("X-Config-Source", std::string(archive::to_string(source)));
 }
 
 http::Response json_response(unsigned status, const json::value& body) {

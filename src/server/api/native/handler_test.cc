@@ -62,14 +62,14 @@ http::Request upload() {
   request.method = http::Method::put;
   request.target = "/v1/configs/dev/a/b/c";
   request.remote_address = "10.0.0.1";
-  request.route = "/v1/configs/{env}/{app}/{cluster}/{name...}";
+  request.route_pattern = "/v1/configs/{env}/{app}/{cluster}/{name...}";
   request.request_id = "upload";
   return request;
 }
 
 TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
   TestApi api;
-  service::ServiceContext& services = api.node.context();
+  service::ServiceContext& services = api.node.services();
   EXPECT_TRUE(admit_large_body(services, upload(), api.node.make_bearer_token("admin")));
   for (const char* invalid : {"", "Bearer nonsense"}) {
     const auto rejection = admit_large_body(services, upload(), invalid);
@@ -80,7 +80,7 @@ TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
   ASSERT_FALSE(records.empty());
   std::uint64_t refusals = 0;
   for (const AuditRecord& record : records)
-    refusals += record.count;  // equal refusals share a record if they were written together
+    refusals += record.attempt_count;  // equal refusals share a record if they were written together
   EXPECT_EQ(refusals, 2u);
   EXPECT_EQ(records[0].target, "PUT /v1/configs/{env}/{app}/{cluster}/{name...}");
   EXPECT_EQ(records[0].request_id, "upload");
@@ -88,7 +88,7 @@ TEST(AdmitLargeBody, AcceptsKnownCallersAndRecordsOthers) {
 
 TEST(AdmitLargeBody, AcceptsAnonymousCallersWithReadAccess) {
   TestApi api;
-  service::ServiceContext& services = api.node.context();
+  service::ServiceContext& services = api.node.services();
   services.user_directory = std::make_shared<const identity::UserDirectory>(identity::UserDirectory::Data{},
                                                                       identity::AuthPolicy{.allow_anonymous_read = true});
   EXPECT_TRUE(admit_large_body(services, upload(), ""));

@@ -32,14 +32,14 @@ std::string format_events(const std::vector<ReleasePtr>& releases) {
     const bool last = i + 1 == releases.size() || releases[i + 1]->revision != release.revision;
     if (last) chunk += fmt::format("id: {}\n", release.revision);
     chunk += fmt::format("event: {}\ndata: {}\n\n", release.deleted ? "deleted" : "published",
-                         json::serialize(contract::to_json(to_change_record(release))));
+                         json::serialize(contract::to_json(to_watch_event(release))));
   }
   return chunk;
 }
 
 std::string next_chunk(service::Watch& watch) {
-  const auto changes = watch.changes(kChangesPerChunk);
-  watch.advance(changes.revision);
+  const auto changes = watch.collect_changes(kChangesPerChunk);
+  watch.advance_to(changes.revision);
   for (const ReleasePtr& release : changes.releases)
     watch.instance_wait().record_notification(release->address_text);
   return changes.releases.empty() ? std::string(":\n\n") : format_events(changes.releases);
@@ -67,10 +67,10 @@ http::Response event_stream(service::ServiceContext& services, WatchParams param
                                                 std::move(params.watch_keys), std::move(params.instance_wait));
   http::Response response(200);
   // A later event can have the checksums of a secret.
-  response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache, no-store, no-transform");
+  response.add_header("Content-Type", "text/event-stream").add_header("Cache-Control", "no-cache, no-store, no-transform");
   mark_if_stale(services, response);
   set_purged_revision_header(services, response);
-  response.stream([&services, watch = std::move(watch), heartbeat_interval = params.heartbeat_interval, end = params.deadline](
+  response.set_body_producer([&services, watch = std::move(watch), heartbeat_interval = params.heartbeat_interval, end = params.deadline](
                       http::StreamWriter& writer) { return stream_events(services, watch, heartbeat_interval, end, writer); });
   return response;
 }
@@ -107,7 +107,7 @@ Task<http::Response> wait_and_respond(service::ServiceContext& services, http::R
 Task<Result<>> catch_up(service::ServiceContext& services, const http::Request& request, const WatchParams& params) {
   const SteadyTime deadline = services.clock.now() + services.request_timeout;
   CO_TRYV(co_await service::await_consistency(services, params.session, deadline, params.consistency));
-  CO_TRY(identity::CallerPtr caller, params.session->caller(services.user_directory, services.clock.wall_time()));
+  CO_TRY(identity::CallerPtr caller, params.session->resolve_caller(services.user_directory, services.clock.wall_time()));
   co_return service::authorize_watch(services,
                                      {.caller = std::move(caller),
                                       .client_ip = request.remote_address,
@@ -131,17 +131,17 @@ Task<http::Response> catch_up_and_wait(service::ServiceContext& services, http::
 // the stream ends in time, and the client continues with Last-Event-ID.
 void start_stream(const service::ServiceContext& services, http::Request& request, WatchParams& params) {
   const SteadyTime now = services.clock.now();
-  const auto allowed = http::proxy_wait_limit(request);
+  const auto allowed = http::proxy_long_poll_limit(request);
   params.deadline = allowed ? now + *allowed : SteadyTime::max();
   params.heartbeat_interval = std::max<SteadyTime::duration>(request.start_long_poll(now + kHeartbeatInterval) - now, kMinHeartbeatInterval);
 }
 
 void record_wait(service::ServiceContext& services, const http::Request& request, bool is_stream, WatchParams& params) {
   using Kind = service::PollRequest::Kind;
-  const auto& caller = params.session->caller(services.user_directory, services.clock.wall_time());
+  const auto& caller = params.session->resolve_caller(services.user_directory, services.clock.wall_time());
   if (!caller || params.has_timeline_mismatch) return;
   const Kind kind = is_stream ? Kind::subscription : params.is_long_poll ? Kind::long_poll : Kind::immediate;
-  params.instance_wait.add(services, make_requester(request, **caller, kNativeProtocol, params.instance),
+  params.instance_wait.track(services, make_requester(request, **caller, kNativeProtocol, params.instance),
                             params.watch_keys, kind);
 }
 
@@ -149,17 +149,17 @@ void record_wait(service::ServiceContext& services, const http::Request& request
 
 void set_purged_revision_header(const service::ServiceContext& services, http::Response& response) {
   if (services.purged_revision != 0)
-    response.header(contract::kPurgedHeader, std::to_string(services.purged_revision));
+    response.add_header(contract::kPurgedHeader, std::to_string(services.purged_revision));
 }
 
 bool accepts_event_stream(const http::Request& request) {
   return request.method != http::Method::head && request.header("Accept").contains("text/event-stream");
 }
 
-Result<std::chrono::milliseconds> parse_wait(std::string_view text) {
+Result<std::chrono::milliseconds> parse_wait_duration(std::string_view text) {
   TRY(const std::chrono::milliseconds wait, parse_duration(text));
-  if (wait < std::chrono::milliseconds::zero() || wait > service::kMaxWait) {
-    return fail(errors::WaitTooLong{.wait = text, .max = format_duration(service::kMaxWait)});
+  if (wait < std::chrono::milliseconds::zero() || wait > service::kMaxWatchTimeout) {
+    return fail(errors::WaitTooLong{.wait = text, .max = format_duration(service::kMaxWatchTimeout)});
   }
   return wait;
 }
@@ -172,16 +172,16 @@ Result<Revision> parse_last_event_id(const http::Request& request) {
 
 Task<http::Response> wait_or_stream(service::ServiceContext& services, http::Request& request, Result<WatchParams> params,
                                     ResponseBuilder build_response) {
-  if (!params) return make_ready_response(http::Response::error(params.error(), request.request_id));
+  if (!params) return make_ready_task(http::Response::error(params.error(), request.request_id));
   const bool is_stream = accepts_event_stream(request);
   record_wait(services, request, is_stream, *params);
   if (is_stream) {
     start_stream(services, request, *params);
   } else {
-    params->deadline = request.start_long_poll(params->deadline, {kValuesHeader});
+    params->deadline = request.start_long_poll(params->deadline, {kConfigValuesHeader});
   }
   if (params->consistency.is_requested()) return catch_up_and_wait(services, request, *std::move(params), build_response, is_stream);
-  if (is_stream) return make_ready_response(event_stream(services, *std::move(params)));
+  if (is_stream) return make_ready_task(event_stream(services, *std::move(params)));
   return wait_and_respond(services, request, *std::move(params), build_response);
 }
 

@@ -21,7 +21,7 @@ inline constexpr std::chrono::seconds kStalenessCheckInterval{5};
 
 bool accepts_event_stream(const http::Request& request);  // Accept: text/event-stream
 // "30s", at most service::kLongestWait.
-Result<std::chrono::milliseconds> parse_wait(std::string_view text);
+Result<std::chrono::milliseconds> parse_wait_duration(std::string_view text);
 // The revision of a Last-Event-ID; 0 without one.
 Result<Revision> parse_last_event_id(const http::Request& request);
 

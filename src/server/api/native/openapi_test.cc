@@ -23,7 +23,7 @@ using testing::IsEmpty;
 constexpr std::array<std::string_view, 5> kMethods = {"get", "head", "put", "post", "delete"};
 
 const json::object& document() {
-  static const json::value parsed = json::parse(TestApi().get("/openapi.json").bytes());
+  static const json::value parsed = json::parse(TestApi().get("/openapi.json").body());
   return parsed.as_object();
 }
 
@@ -149,7 +149,7 @@ std::string method_name(http::Method method) {
 std::set<std::string> routes() {
   service::TestNode node;
   http::Router router;
-  add_all_routes(router, node.context());
+  add_all_routes(router, node.services());
   std::set<std::string> all;
   for (const auto& [method, pattern] : router.routes())
     all.insert(method_name(method) + " " + path_template(pattern));
@@ -297,10 +297,10 @@ TEST(OpenApi, IsCompressedOnce) {
     request.method = http::Method::get;
     request.target = "/openapi.json";
     request.preferred_encoding = http::ContentEncoding::zstd;
-    sent.push_back(api.start(request)->value());
+    sent.push_back(api.start_request(request)->wait_for_result());
     EXPECT_EQ(sent.back().header("Content-Encoding"), "zstd");
   }
-  EXPECT_EQ(sent[0].bytes().data(), sent[1].bytes().data());
+  EXPECT_EQ(sent[0].body().data(), sent[1].body().data());
 }
 
 }  // namespace

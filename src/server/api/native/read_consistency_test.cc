@@ -48,11 +48,11 @@ class ReadConsistencyTest : public testing::Test {
 
 TEST_F(ReadConsistencyTest, WaitsForTheRevisionOfTheClient) {
   const Revision has = publish("1");
-  auto reading = api.start(Method::get, from(kRead, has + 1));
+  auto reading = api.start_request(Method::get, from(kRead, has + 1));
   EXPECT_FALSE(reading->done());
   publish("2");
-  EXPECT_EQ(reading->value().bytes(), "2");
-  EXPECT_EQ(api.get(from(kRead, has)).bytes(), "2");
+  EXPECT_EQ(reading->wait_for_result().body(), "2");
+  EXPECT_EQ(api.get(from(kRead, has)).body(), "2");
 }
 
 TEST_F(ReadConsistencyTest, IsSupportedByEveryRead) {
@@ -60,7 +60,7 @@ TEST_F(ReadConsistencyTest, IsSupportedByEveryRead) {
   const Revision has = api.node.view().revision();
   for (const std::string& target : reads()) {
     EXPECT_EQ(api.get(from(target, has)).status, 200u) << target;
-    auto reading = api.start(Method::get, from(target, has + 1));
+    auto reading = api.start_request(Method::get, from(target, has + 1));
     EXPECT_FALSE(reading->done()) << target;
     reading->cancel();
     api.node.run_until([&] { return reading->done(); });
@@ -69,10 +69,10 @@ TEST_F(ReadConsistencyTest, IsSupportedByEveryRead) {
 
 TEST_F(ReadConsistencyTest, Returns504WithItsOwnRevisionAfterATimeout) {
   const Revision has = publish("1");
-  api.node.context().request_timeout = std::chrono::milliseconds(5);
-  auto reading = api.start(Method::get, from(kRead, has + 1));
+  api.node.services().request_timeout = std::chrono::milliseconds(5);
+  auto reading = api.start_request(Method::get, from(kRead, has + 1));
   api.node.clock().advance(std::chrono::milliseconds(5));
-  const auto late = reading->value();
+  const auto late = reading->wait_for_result();
   EXPECT_EQ(late.status, 504u);
   EXPECT_EQ(late.header("Retry-After"), "1");
   EXPECT_EQ(json_body(late).at("error").at("details").at("revision").to_number<Revision>(), has);
@@ -82,22 +82,22 @@ TEST_F(ReadConsistencyTest, WaitsForTheBarrierOnStrongReads) {
   make_them_readable();
   for (const std::string& target : reads()) {
     api.node.cluster().hold_barriers = true;
-    auto reading = api.start(Method::get, target + (target.contains('?') ? "&" : "?") + "consistency=strong");
+    auto reading = api.start_request(Method::get, target + (target.contains('?') ? "&" : "?") + "consistency=strong");
     EXPECT_FALSE(reading->done()) << target;
-    ASSERT_THAT(api.node.cluster().barriers, SizeIs(1)) << target;
-    api.node.cluster().barriers.front()({});
-    EXPECT_EQ(reading->value().status, 200u) << target;
-    api.node.cluster().barriers.clear();
+    ASSERT_THAT(api.node.cluster().held_barriers, SizeIs(1)) << target;
+    api.node.cluster().held_barriers.front()({});
+    EXPECT_EQ(reading->wait_for_result().status, 200u) << target;
+    api.node.cluster().held_barriers.clear();
   }
 }
 
 TEST_F(ReadConsistencyTest, ReturnsChangesFromBeforeTheBarrier) {
   publish("1");
   api.node.cluster().hold_barriers = true;
-  auto reading = api.start(Method::get, kRead + "?consistency=strong");
+  auto reading = api.start_request(Method::get, kRead + "?consistency=strong");
   publish("2");
-  api.node.cluster().barriers.front()({});
-  EXPECT_EQ(reading->value().bytes(), "2");
+  api.node.cluster().held_barriers.front()({});
+  EXPECT_EQ(reading->wait_for_result().body(), "2");
 }
 
 TEST_F(ReadConsistencyTest, Returns503ForAStrongReadWithoutALeader) {
@@ -106,7 +106,7 @@ TEST_F(ReadConsistencyTest, Returns503ForAStrongReadWithoutALeader) {
   const auto rejection = api.get(kRead + "?consistency=strong");
   EXPECT_EQ(rejection.status, 503u);
   EXPECT_EQ(rejection.header("Retry-After"), "1");
-  EXPECT_EQ(api.get(kRead).bytes(), "1");
+  EXPECT_EQ(api.get(kRead).body(), "1");
 }
 
 TEST_F(ReadConsistencyTest, UsesPermissionsAsNewAsTheData) {
@@ -114,27 +114,27 @@ TEST_F(ReadConsistencyTest, UsesPermissionsAsNewAsTheData) {
   api.node.create_user("vera", {{.role = Role::viewer, .scope = {}}});
   const std::string vera = api.node.make_bearer_token("vera");
   api.node.cluster().hold_barriers = true;
-  auto reading = api.start(Method::get, kRead + "?consistency=strong", "", {}, vera);
-  auto watching = api.start(Method::get, kRead + "?after=0&consistency=strong", "", {}, vera);
+  auto reading = api.start_request(Method::get, kRead + "?consistency=strong", "", {}, vera);
+  auto watching = api.start_request(Method::get, kRead + "?after=0&consistency=strong", "", {}, vera);
   api.node.change_grant("vera", {.role = Role::viewer, .scope = {}}, true);
-  for (auto& barrier : api.node.cluster().barriers)
+  for (auto& barrier : api.node.cluster().held_barriers)
     barrier({});
-  EXPECT_EQ(reading->value().status, 403u);
-  EXPECT_EQ(watching->value().status, 403u);
+  EXPECT_EQ(reading->wait_for_result().status, 403u);
+  EXPECT_EQ(watching->wait_for_result().status, 403u);
 }
 
 TEST_F(ReadConsistencyTest, AppliesToTheFirstReadOfAWatch) {
   const Revision first = publish("1");
-  auto poll = api.start(Method::get, from(kRead + "?after=" + std::to_string(first - 1), first + 1));
+  auto poll = api.start_request(Method::get, from(kRead + "?after=" + std::to_string(first - 1), first + 1));
   EXPECT_FALSE(poll->done()) << "what the node has is older than what the client has seen";
   publish("2");
-  EXPECT_EQ(poll->value().bytes(), "2");
+  EXPECT_EQ(poll->wait_for_result().body(), "2");
 
   api.node.cluster().hold_barriers = true;
-  auto watch = api.start(Method::post, "/v1/watch?consistency=strong", R"({"items":[{"prefix":"dev/"}]})");
+  auto watch = api.start_request(Method::post, "/v1/watch?consistency=strong", R"({"items":[{"prefix":"dev/"}]})");
   EXPECT_FALSE(watch->done());
-  api.node.cluster().barriers.front()({});
-  EXPECT_THAT(json_body(watch->value()).at("changes").as_array(), SizeIs(1));
+  api.node.cluster().held_barriers.front()({});
+  EXPECT_THAT(json_body(watch->wait_for_result()).at("changes").as_array(), SizeIs(1));
 }
 
 TEST_F(ReadConsistencyTest, KeepsAWatchWaitingThatIsAheadOfTheNode) {
@@ -153,7 +153,7 @@ TEST_F(ReadConsistencyTest, RejectsInvalidValuesWithTheCorrectForm) {
     const std::string and_ = target.contains('?') ? "&" : "?";
     const auto weak = api.get(target + and_ + "consistency=weak");
     EXPECT_EQ(weak.status, 400u) << target;
-    EXPECT_THAT(weak.bytes(), HasSubstr(R"("reason":"consistency_invalid")"));
+    EXPECT_THAT(weak.body(), HasSubstr(R"("reason":"consistency_invalid")"));
     EXPECT_EQ(api.get(target + and_ + "min_revision=-1").status, 400u) << target;
     EXPECT_EQ(api.get(target + and_ + "min_revision=").status, 400u) << target;
   }
@@ -213,7 +213,7 @@ TEST_F(ReadConsistencyTest, IsNotReadyWhileItFetchesWhatItHasMissed) {
   api.node.cluster().status_hook = [](consensus::Status& status) { status.stale = status.catching_up = true; };
   for (const char* target : {"/readyz", "/readyz?for=writes", "/healthz"})
     EXPECT_EQ(api.get(target).status, 503u) << target;
-  EXPECT_THAT(api.get("/readyz").bytes(), HasSubstr("does not have the latest changes"));
+  EXPECT_THAT(api.get("/readyz").body(), HasSubstr("does not have the latest changes"));
   EXPECT_EQ(api.get(kRead).status, 200u) << "clients without a load balancer are answered";
 }
 
@@ -224,20 +224,20 @@ TEST_F(ReadConsistencyTest, IsNotReadyForWritesWhileItOrTheLeaderIsStalled) {
   };
   EXPECT_EQ(api.get("/readyz").status, 200u) << "no other node may be better";
   EXPECT_EQ(api.get("/readyz?for=writes").status, 503u);
-  EXPECT_THAT(api.get("/healthz").bytes(), testing::AllOf(HasSubstr("degraded"), HasSubstr("write, for 3s")));
+  EXPECT_THAT(api.get("/healthz").body(), testing::AllOf(HasSubstr("degraded"), HasSubstr("write, for 3s")));
   api.node.cluster().status_hook = [](consensus::Status& status) {
     status.leader_id = 2;
-    status.members.push_back({.id = 2, .address = "b:1", .membership = consensus::Membership::voter, .stalled = true});
+    status.members.push_back({.id = 2, .address = "b:1", .type = consensus::MemberType::voter, .stalled = true});
   };
   EXPECT_EQ(api.get("/readyz?for=writes").status, 503u);
-  EXPECT_THAT(api.get("/healthz").bytes(), HasSubstr("the leader is stalled"));
+  EXPECT_THAT(api.get("/healthz").body(), HasSubstr("the leader is stalled"));
 }
 
 TEST_F(ReadConsistencyTest, IsAliveButNotReadyWhenItIsLeftBehind) {
   api.node.cluster().status_hook = [](consensus::Status& status) { status.slow = status.left_behind = true; };
   for (const char* target : {"/readyz", "/readyz?for=writes", "/healthz"})
     EXPECT_EQ(api.get(target).status, 503u) << target;
-  EXPECT_THAT(api.get("/readyz").bytes(), HasSubstr("much slower than the others"));
+  EXPECT_THAT(api.get("/readyz").body(), HasSubstr("much slower than the others"));
   EXPECT_EQ(api.get("/livez").status, 200u);
 }
 

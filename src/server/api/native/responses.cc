@@ -39,8 +39,8 @@ class Digits {
 // The headers that are equal for all configs of a format, as bytes, because reads are frequent.
 std::string_view format_header_lines(Format format) {
   static const auto kLines = [] {
-    std::array<std::string, kFormats.size()> lines;
-    for (const auto& [known_format, name] : kFormats) {
+    std::array<std::string, kFormatNames.size()> lines;
+    for (const auto& [known_format, name] : kFormatNames) {
       lines.at(static_cast<std::size_t>(known_format)) =
           fmt::format("Content-Type: {}\r\n{}X-Config-Format: {}\r\n", media_type(known_format), kSandboxHeaderLine, name);
     }
@@ -63,16 +63,16 @@ contract::PublishResponse to_publish_record(const service::PublishedConfig& publ
 
 }  // namespace
 
-ReplyHead make_change_head(const service::PublishResult& change) {
-  ReplyHead head{.status = change.rollout ? 202U : 0U, .repeated = change.replayed};
+ReplyHead make_publish_reply_head(const service::PublishResult& result) {
+  ReplyHead head{.status = result.rollout ? 202U : 0U, .replayed = result.replayed};
   std::string abandoned;
-  for (const std::string& name : change.abandoned_rollouts)
+  for (const std::string& name : result.abandoned_rollouts)
     append_bounded_header_item(abandoned, name);
   if (!abandoned.empty()) head.headers.emplace_back(contract::kAbandonedHeader, std::move(abandoned));
-  if (!change.dry_run) return head;
-  if (change.rollout)
-    head.headers.emplace_back(contract::kRolloutHeader, std::to_string(change.rollout->configs.size()));
-  if (std::string header = format_gray_releases_header(change); !header.empty())
+  if (!result.dry_run) return head;
+  if (result.rollout)
+    head.headers.emplace_back(contract::kRolloutHeader, std::to_string(result.rollout->configs.size()));
+  if (std::string header = format_gray_releases_header(result); !header.empty())
     head.headers.emplace_back(kGrayReleasesHeader, std::move(header));
   return head;
 }
@@ -80,21 +80,21 @@ ReplyHead make_change_head(const service::PublishResult& change) {
 http::Response content_response(const http::Request& request, ReleasePtr release) {
   const std::string_view opaque = std::string_view(release->etag).substr(1, release->etag.size() - 2);
   const std::string_view none_match = request.header("If-None-Match");
-  const bool not_modified = !none_match.empty() && http::if_none_match_matches(none_match, opaque);
+  const bool not_modified = !none_match.empty() && http::matches_if_none_match(none_match, opaque);
   http::Response response(not_modified ? 304 : 200);
-  response.header("ETag", release->etag)
-      .header("X-Config-Revision", Digits(release->revision))
-      .header("X-Config-Version", Digits(release->number));
+  response.add_header("ETag", release->etag)
+      .add_header("X-Config-Revision", Digits(release->revision))
+      .add_header("X-Config-Version", Digits(release->number));
   if (not_modified) return response;
-  response.header_lines(format_header_lines(release->format));
-  if (release->secret || release->is_revealed) response.header("X-Config-Secret", "true");
-  if (!release->gray_name.empty()) response.header("X-Config-Gray", release->gray_name);
+  response.add_header_lines(format_header_lines(release->format));
+  if (release->secret || release->is_revealed) response.add_header("X-Config-Secret", "true");
+  if (!release->gray_name.empty()) response.add_header("X-Config-Gray", release->gray_name);
   if (service::is_masked(*release)) {
-    response.header("X-Config-Masked", "true");
+    response.add_header("X-Config-Masked", "true");
   } else {
-    response.header("X-Config-Md5", release->md5);
+    response.add_header("X-Config-Md5", release->md5);
   }
-  response.content(std::move(release));
+  response.set_release_body(std::move(release));
   return response;
 }
 
@@ -102,42 +102,42 @@ http::Response config_not_found_response(const http::Request& request, std::stri
   if (!release) return http::Response::error(errors::ConfigNotFound{.key = address}, request.request_id);
   http::Response response =
       http::Response::error(errors::ConfigWasDeleted{.key = address, .revision = release->revision}, request.request_id);
-  response.header("X-Config-Revision", Digits(release->revision)).header("X-Config-Deleted", "true");
-  if (release->secret) response.header("X-Config-Secret", "true");
+  response.add_header("X-Config-Revision", Digits(release->revision)).add_header("X-Config-Deleted", "true");
+  if (release->secret) response.add_header("X-Config-Secret", "true");
   return response;
 }
 
-Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& change) {
-  Reply<contract::PublishResponse> reply{.body = {}, .head = make_change_head(change)};
-  if (change.dry_run) return reply;
-  if (change.published.size() != 1 + change.grouped_configs.size())
+Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result) {
+  Reply<contract::PublishResponse> reply{.body = {}, .head = make_publish_reply_head(result)};
+  if (result.dry_run) return reply;
+  if (result.published.size() != 1 + result.gray_group_configs.size())
     return fail(Code::internal,
                 "the log did not return the published configs: check that all nodes have the same version");
-  reply.body = to_publish_record(change.published.front());
-  reply.body.emergency = change.emergency;
-  reply.body.grouped_configs = change.grouped_configs;
-  reply.body.rollout = change.rollout;
-  if (change.published.front().is_first_release) reply.head.status = 201;
+  reply.body = to_publish_record(result.published.front());
+  reply.body.emergency = result.emergency;
+  reply.body.grouped_configs = result.gray_group_configs;
+  reply.body.rollout = result.rollout;
+  if (result.published.front().is_first_release) reply.head.status = 201;
   return reply;
 }
 
-Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& change) {
+Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result) {
   contract::CommitResponse committed{
-      .revision = change.revision, .published = {}, .emergency = change.emergency, .rollout = change.rollout};
-  for (const service::PublishedConfig& published : change.published)
+      .revision = result.revision, .published = {}, .emergency = result.emergency, .rollout = result.rollout};
+  for (const service::PublishedConfig& published : result.published)
     committed.published.emplace_back(to_publish_record(published)).deleted = published.deleted;
-  return {.body = std::move(committed), .head = make_change_head(change)};
+  return {.body = std::move(committed), .head = make_publish_reply_head(result)};
 }
 
-void set_repeated_header(http::Response& response, bool repeated) {
-  if (repeated) response.header("X-Config-Repeated", "true");
+void set_repeated_header(http::Response& response, bool replayed) {
+  if (replayed) response.add_header("X-Config-Repeated", "true");
 }
 
-std::uint64_t visible_size(const Release& release) {
+std::uint64_t visible_content_bytes(const Release& release) {
   return service::is_masked(release) ? 0 : release.content.size();
 }
 
-contract::WatchEvent to_change_record(const Release& release) {
+contract::WatchEvent to_watch_event(const Release& release) {
   return {.address = release.address_text,
           .revision = release.revision,
           .release_number = release.number,
@@ -145,7 +145,7 @@ contract::WatchEvent to_change_record(const Release& release) {
           .secret = release.secret,
           .md5 = release.md5,
           .sha256 = release.sha256,
-          .size = visible_size(release),
+          .size = visible_content_bytes(release),
           .deleted = release.deleted,
           .gray_name = release.gray_name};
 }

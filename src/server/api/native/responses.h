@@ -18,17 +18,17 @@ http::Response content_response(const http::Request& request, ReleasePtr release
 http::Response config_not_found_response(const http::Request& request, std::string_view address, const ReleasePtr& release);
 
 // The status and the headers of a change of published configs.
-ReplyHead make_change_head(const service::PublishResult& change);
+ReplyHead make_publish_reply_head(const service::PublishResult& result);
 // The only published config of the change; 201 if it is new, 202 if it is rolling out. After a dry run: the gray
 // releases that would hide it.
-Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& change);
+Result<Reply<contract::PublishResponse>> make_publish_reply(const service::PublishResult& result);
 // The same for all configs in the commit.
-Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& change);
-contract::WatchEvent to_change_record(const Release& release);
+Reply<contract::CommitResponse> make_commit_reply(const service::PublishResult& result);
+contract::WatchEvent to_watch_event(const Release& release);
 
 // Sets X-Config-Repeated if the result is that of an earlier request.
-void set_repeated_header(http::Response& response, bool repeated);
+void set_repeated_header(http::Response& response, bool replayed);
 
-std::uint64_t visible_size(const Release& release);  // size of the content; 0 if it is masked
+std::uint64_t visible_content_bytes(const Release& release);  // size of the content; 0 if it is masked
 
 }  // namespace cc::api::native

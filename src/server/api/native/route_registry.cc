@@ -23,10 +23,10 @@ Result<> read_query(const contract::OperationInfo& operation, const http::Reques
   if ((operation.features & contract::kDryRun) != 0) {
     const contract::FieldDescriptor dry_run{
         .presence = contract::FieldDescriptor::Presence::omit_empty, .name = "dry_run", .codec = &contract::default_codec<bool>()};
-    TRYV(contract::decode_parameter({dry_run, &ctx.dry_run}, request.query(dry_run.name)));
+    TRYV(contract::decode_parameter({dry_run, &ctx.dry_run}, request.query_param(dry_run.name)));
   }
   for (const auto& field : parameters)
-    TRYV(decode_parameter(field, request.query(field.field.name)));
+    TRYV(decode_parameter(field, request.query_param(field.field.name)));
   return {};
 }
 
@@ -61,30 +61,30 @@ Result<> decode_request(const contract::OperationInfo& operation, const http::Re
 http::Response encode_response(const contract::OperationInfo& operation, const service::RequestContext& ctx, const void* body,
                               const ReplyHead& head) {
   const bool omit_body = ctx.dry_run && !head.send_body_on_dry_run && (operation.features & contract::kDryRun) != 0;
-  const unsigned status = omit_body ? 204 : head.status != 0 ? head.status : operation.successes.front().status;
+  const unsigned status = omit_body ? 204 : head.status != 0 ? head.status : operation.responses.front().status;
   http::Response response = status == 204 || status == 304 || operation.response_codec == nullptr
                                 ? http::Response(status)
                                 : json_response(status, operation.response_codec().encode(body));
-  set_repeated_header(response, head.repeated && !omit_body);
+  set_repeated_header(response, head.replayed && !omit_body);
   for (const auto& [name, value] : head.headers)
-    response.header(name, value);
+    response.add_header(name, value);
   return response;
 }
 
-void RouteRegistry::add(const contract::OperationInfo& operation, const RouteOptions& options, Action action) {
+void RouteRegistry::register_handler(const contract::OperationInfo& operation, const RouteOptions& options, RouteHandler route_handler) {
   http::Handler handler;
   if (contract::requires_up_to_date_node(operation)) {
-    handler = make_write_handler(services_, std::move(action), operation.auth, options.fingerprint_source);
+    handler = make_write_handler(services_, std::move(route_handler), operation.auth, options.fingerprint_source);
   } else if (operation.auth == contract::AuthPolicy::none) {
-    handler = make_anonymous_handler(services_, std::move(action));
+    handler = make_anonymous_handler(services_, std::move(route_handler));
   } else {
-    handler = make_authenticated_handler(services_, std::move(action));
+    handler = make_authenticated_handler(services_, std::move(route_handler));
   }
   if (options.forward_to_voter) handler = with_voter_forwarding(services_, std::move(handler));
-  serve_raw(operation, std::move(handler), options.cost);
+  add_raw_route(operation, std::move(handler), options.cost);
 }
 
-void RouteRegistry::serve_raw(const contract::OperationInfo& operation, http::Handler handler, http::HandlerCost cost) {
+void RouteRegistry::add_raw_route(const contract::OperationInfo& operation, http::Handler handler, http::HandlerCost cost) {
   add_to_openapi(operation);
   router_.add(operation.method, std::string(operation.path), std::move(handler), cost);
 }

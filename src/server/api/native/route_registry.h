@@ -18,7 +18,7 @@ namespace cc::api::native {
 // What a response has beside its body.
 struct ReplyHead {
   unsigned status = 0;    // 0: the operation's first
-  bool repeated = false;  // X-Config-Repeated
+  bool replayed = false;  // X-Config-Repeated
   std::vector<std::pair<std::string_view, std::string>> headers{};
   bool send_body_on_dry_run = false;  // the status and the body are sent, and not 204
 };
@@ -32,7 +32,7 @@ struct Reply {
 // 201 if the change has created something, and whether it was a repetition. `result`: any result with these members.
 template <class T>
 ReplyHead make_reply_head(const T& result) {
-  return {.status = result.created ? 201U : 0U, .repeated = result.replayed};
+  return {.status = result.created ? 201U : 0U, .replayed = result.replayed};
 }
 
 // Fills `out`, a request of this operation, and RequestContext::dry_run. Errors: invalid_argument for unknown, repeated or
@@ -44,7 +44,7 @@ http::Response encode_response(const contract::OperationInfo& operation, const s
                               const ReplyHead& head);
 
 struct RouteOptions {
-  JsonLimits limits{};
+  JsonLimits json_limits{};
   http::HandlerCost cost = http::HandlerCost::unbounded;
   FingerprintSource fingerprint_source = FingerprintSource::request;
   bool forward_to_voter = false;  // an observer forwards it, although it is no change: server/api/forwarding.h
@@ -56,50 +56,50 @@ class RouteRegistry {
  public:
   RouteRegistry(http::Router& router, service::ServiceContext& services) : router_(router), services_(services) {}
 
-  // `handler` is called as handle(context, call, request), or with the http::Request as a fourth argument; all live
+  // `handler` is called as handle(context, call, request), or with the http_request::Request as a fourth argument; all live
   // until it has ended. It returns a Result, or a Task of one, with the operation's response, a Reply or PutResult of
-  // that, or a finished http::Response.
+  // that, or a finished http_request::Response.
   template <class Request, class Response, class Handler>
-  void serve(const contract::Operation<Request, Response>& operation, Handler handler, RouteOptions options = {}) {
-    add(operation, options, [&operation, handler, options](auto& context, service::RequestContext ctx, auto& http) {
-      return run(operation, handler, options.limits, context, std::move(ctx), http);
+  void add_route(const contract::Operation<Request, Response>& operation, Handler handler, RouteOptions options = {}) {
+    register_handler(operation, options, [&operation, handler, options](auto& context, service::RequestContext ctx, auto& http_request) {
+      return invoke_handler(operation, handler, options.json_limits, context, std::move(ctx), http_request);
     });
   }
 
   // For the read path, whose handlers authenticate and read their requests themselves.
-  void serve_raw(const contract::OperationInfo& operation, http::Handler handler,
+  void add_raw_route(const contract::OperationInfo& operation, http::Handler handler,
                      http::HandlerCost cost = http::HandlerCost::unbounded);
   // For a HEAD that the handler of GET serves.
   void add_to_openapi(const contract::OperationInfo& operation) { operations_.push_back(&operation); }
 
-  service::ServiceContext& context() const { return services_; }
+  service::ServiceContext& services() const { return services_; }
   const std::vector<const contract::OperationInfo*>& operations() const { return operations_; }
 
  private:
-  void add(const contract::OperationInfo& operation, const RouteOptions& options, Action action);
+  void register_handler(const contract::OperationInfo& operation, const RouteOptions& options, RouteHandler route_handler);
 
   template <class Request, class Response, class Handler>
-  static Task<Result<http::Response>> run(const contract::Operation<Request, Response>& operation, Handler handler,
+  static Task<Result<http::Response>> invoke_handler(const contract::Operation<Request, Response>& operation, Handler handler,
                                           JsonLimits limits, service::ServiceContext& services, service::RequestContext ctx,
-                                          http::Request& http) {
+                                          http::Request& http_request) {
     Request request{};
-    CO_TRYV(decode_request(operation, http, limits, &request, ctx));
+    CO_TRYV(decode_request(operation, http_request, limits, &request, ctx));
     const auto start = [&] {
       if constexpr (std::invocable<Handler, service::ServiceContext&, service::RequestContext&, Request, http::Request&>) {
-        return handler(services, ctx, std::move(request), http);
+        return handler(services, ctx, std::move(request), http_request);
       } else {
         return handler(services, ctx, std::move(request));
       }
     };
     if constexpr (requires { start().has_value(); }) {
-      co_return respond(operation, ctx, start());
+      co_return to_http_response(operation, ctx, start());
     } else {
-      co_return respond(operation, ctx, co_await start());
+      co_return to_http_response(operation, ctx, co_await start());
     }
   }
 
   template <class Request, class Response, class T>
-  static Result<http::Response> respond(const contract::Operation<Request, Response>& operation,
+  static Result<http::Response> to_http_response(const contract::Operation<Request, Response>& operation,
                                         const service::RequestContext& ctx, Result<T> result) {
     if (!result) return fail(std::move(result).error());
     if constexpr (std::same_as<T, http::Response>) {

@@ -8,10 +8,10 @@ namespace {
 
 // All threads have the same routes, so the key needs no more than a name.
 CachedBodySpec openapi_body(const std::vector<const contract::OperationInfo*>& operations) {
-  return {.cache_key = service::ResponseKey("openapi"),
+  return {.cache_key = service::ResponseCacheKey("openapi"),
           .owner = identity::Owner(),
           .estimated_bytes = service::kLargeResponseBytes,
-          .build = [&operations] { return json::serialize(contract::build_openapi_document(operations)); }};
+          .build_body = [&operations] { return json::serialize(contract::build_openapi_document(operations)); }};
 }
 
 }  // namespace
@@ -53,7 +53,7 @@ void add_all_routes(http::Router& router, service::ServiceContext& services) {
   add_node_routes(routes);
   std::vector<const contract::OperationInfo*> operations = routes.operations();
   operations.push_back(&contract::kReadOpenApi);
-  routes.serve(contract::kReadOpenApi,
+  routes.add_route(contract::kReadOpenApi,
                [operations](service::ServiceContext& service_context, const service::RequestContext&, contract::Empty, http::Request& request) {
                  return make_cached_response(service_context, request, http::Response::json(200, {}), openapi_body(operations));
                });

@@ -23,8 +23,8 @@ class TestApi {
   using PendingResponse = std::shared_ptr<service::TestNode::TaskHandle<http::Response>>;
 
   explicit TestApi(void (*add_routes)(http::Router&, service::ServiceContext&) = add_all_routes) {
-    node.context().instances = &instances;
-    add_routes(router_, node.context());
+    node.services().instances = &instances;
+    add_routes(router_, node.services());
   }
 
   service::InstanceRegistry instances;  // it outlives the waiting requests of the node
@@ -33,7 +33,7 @@ class TestApi {
   // A request with `token`; "admin" is the administrator, "" an anonymous client.
   http::Response send(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
                       const std::string& token = "admin") {
-    return start(method, std::move(target), std::move(body), headers, token)->value();
+    return start_request(method, std::move(target), std::move(body), headers, token)->wait_for_result();
   }
   http::Response get(std::string target, const Headers& headers = {}, const std::string& token = "admin") {
     return send(http::Method::get, std::move(target), {}, headers, token);
@@ -46,7 +46,7 @@ class TestApi {
   }
 
   // Starts a request that runs while the test continues.
-  PendingResponse start(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
+  PendingResponse start_request(http::Method method, std::string target, std::string body = {}, const Headers& headers = {},
                 const std::string& token = "admin") {
     auto request = std::make_shared<http::Request>();
     request->method = method;
@@ -62,14 +62,14 @@ class TestApi {
     return node.start(dispatch(std::move(request)));
   }
   // The same for a request that the test owns.
-  PendingResponse start(http::Request& request) { return node.start(dispatch({std::shared_ptr<void>(), &request})); }
+  PendingResponse start_request(http::Request& request) { return node.start(dispatch({std::shared_ptr<void>(), &request})); }
 
  private:
   Task<http::Response> dispatch(std::shared_ptr<http::Request> request) {
     const auto match = router_.match(*request);
     if (match.handler == nullptr) co_return http::Response(match.status);
     http::Response response = co_await (*match.handler)(*request);
-    if (http::needs_secret_guard(*request, response)) co_await guard_secrets(node.context(), *request, response);
+    if (http::needs_secret_guard(*request, response)) co_await guard_secrets(node.services(), *request, response);
     co_return response;
   }
 
@@ -77,7 +77,7 @@ class TestApi {
 };
 
 inline boost::json::object json_body(const http::Response& response) {
-  return boost::json::parse(response.bytes()).as_object();
+  return boost::json::parse(response.body()).as_object();
 }
 inline std::string error_code(const http::Response& response) {
   return std::string(std::string_view(json_body(response).at("error").at("code").as_string()));

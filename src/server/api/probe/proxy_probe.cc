@@ -37,8 +37,8 @@ class ProxyProbe {
 
   Task<http::Response> operator()(http::Request& request) const {
     std::string report = boost::json::serialize(build_report(request));
-    const bool streams = request.query("stream").has_value();
-    if (!streams && !request.query("wait")) co_return respond(std::move(report));
+    const bool streams = request.query_param("stream").has_value();
+    if (!streams && !request.query_param("wait")) co_return respond(std::move(report));
     if (slots_.use_count() > kMaxWaitingProbes)
       co_return http::Response::error(errors::TooManyProxyProbes{}, request.request_id);
     std::shared_ptr<const void> slot = slots_;
@@ -55,10 +55,10 @@ class ProxyProbe {
       headers.emplace_back(to_ascii_lower(header.first));
     const bool knows_client = request.has_proxy_header || (request.from_trusted_proxy && http::has_forwarded_header(request));
     const bool is_client = request.has_proxy_header || request.remote_address != peer_ip(request);
-    const auto period = parse_duration(request.query("checked").value_or("")).value_or(std::chrono::milliseconds(0));
+    const auto period = parse_duration(request.query_param("checked").value_or("")).value_or(std::chrono::milliseconds(0));
     const auto checks =
         tracker_.checks_since(services_.clock.now() - std::min<std::chrono::milliseconds>(period, kCheckRetention), request);
-    const std::string from = request.query("from").value_or("");
+    const std::string from = request.query_param("from").value_or("");
     return {
         {"nonce", random_id()},
         {"path", request.path()},
@@ -69,18 +69,18 @@ class ProxyProbe {
         {"client_address", knows_client && is_client ? request.remote_address : ""},
         {"tls", http::is_https_request(request)},
         {"outer_url", http::resolve_external_url(request).to_string()},
-        {"url_is_set", request.configured_url != nullptr},
+        {"url_is_set", request.configured_external_url != nullptr},
         {"alone", services_.cluster->is_single_node()},
         {"checked_by_peer", checks.from_peer},
         {"checked", checks.from_any_address},
         {"max_body", options_.max_body_bytes},
         {"max_wait_ms", options_.max_wait.count()},
         {"stream_ms", std::min<std::chrono::milliseconds>(kStreamTime, options_.max_wait).count()},
-        {"grpc_settings", options_.serves_nacos ? to_base64url(grpc::encode_server_settings(grpc::Limits().max_streams)) : ""}};
+        {"grpc_settings", options_.serves_nacos ? to_base64url(grpc::encode_server_settings(grpc::ServerLimits().max_streams)) : ""}};
   }
 
   static http::Response respond(std::string report) {
-    return http::Response::json(200, std::move(report)).header("Cache-Control", "no-store");
+    return http::Response::json(200, std::move(report)).add_header("Cache-Control", "no-store");
   }
 
   // False if the node stops before that.
@@ -102,8 +102,8 @@ class ProxyProbe {
 
   http::Response stream_until(SteadyTime deadline, std::shared_ptr<const void> slot) const {
     http::Response response(200);
-    response.header("Content-Type", "text/event-stream").header("Cache-Control", "no-cache, no-store, no-transform");
-    response.stream([&services = services_, deadline, slot = std::move(slot)](http::StreamWriter& writer) {
+    response.add_header("Content-Type", "text/event-stream").add_header("Cache-Control", "no-cache, no-store, no-transform");
+    response.set_body_producer([&services = services_, deadline, slot = std::move(slot)](http::StreamWriter& writer) {
       return send_one_event(services, deadline, writer);
     });
     return response;
@@ -125,12 +125,12 @@ void HealthCheckTracker::record(const http::Request& request, SteadyTime now) {
   if (last_check_at_.size() < kMaxCheckers || last_check_at_.contains(address)) last_check_at_[std::move(address)] = now;
 }
 
-HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime time, const http::Request& request) const {
+HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime since, const http::Request& request) const {
   const std::string peer = peer_ip(request);
   RecentChecks checks;
   const std::scoped_lock lock(mutex_);
   for (const auto& [address, last] : last_check_at_) {
-    if (last >= time) checks = {.from_peer = checks.from_peer || address == peer, .from_any_address = true};
+    if (last >= since) checks = {.from_peer = checks.from_peer || address == peer, .from_any_address = true};
   }
   return checks;
 }

@@ -32,7 +32,7 @@ class HealthCheckTracker {
   struct RecentChecks {
     bool from_peer = false, from_any_address = false;
   };
-  RecentChecks checks_since(SteadyTime time, const http::Request& request) const;
+  RecentChecks checks_since(SteadyTime since, const http::Request& request) const;
 
  private:
   mutable std::mutex mutex_;

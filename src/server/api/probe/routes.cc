@@ -31,13 +31,13 @@ boost::json::object projection_json(const ProjectionStatus& status) {
 Task<Result<http::Response>> get_probe(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
   CO_TRY(std::string id, authorized_probe_id(services, request));
   CO_TRYV(native::validate_query_names(request, {"wait"}));
-  CO_TRY(const auto wait, native::parse_wait(request.query("wait").value_or("0s")));
+  CO_TRY(const auto wait, native::parse_wait_duration(request.query_param("wait").value_or("0s")));
   const SteadyTime deadline = wait.count() > 0 ? request.start_long_poll(services.clock.now() + wait) : services.clock.now();
   const service::ProbeResult reading = co_await service::read_probe(services, std::move(id), deadline);
   boost::json::object out{
       {"found", reading.found}, {"woken", reading.arrived_while_waiting}, {"revision", reading.revision}, {"address", ctx.client_ip}};
-  if (reading.archive) out["archive"] = projection_json(*reading.archive);
-  if (reading.edge) out["edge"] = projection_json(*reading.edge);
+  if (reading.archive_status) out["archive"] = projection_json(*reading.archive_status);
+  if (reading.edge_copy_status) out["edge"] = projection_json(*reading.edge_copy_status);
   co_return native::json_response(200, out);
 }
 

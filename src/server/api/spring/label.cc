@@ -10,7 +10,7 @@
 namespace cc::api::spring {
 
 Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
-                                           const service::SourcesRequest& request) {
+                                           const service::PropertySourcesRequest& request) {
   const std::string cluster = services.mappings->resolve(MappingKind::spring_label, request.cluster);
   if (co_await service::is_cluster_served(services, ctx, request.environment, request.applications, cluster))
     co_return cluster;
@@ -18,7 +18,7 @@ Task<Result<std::string>> resolve_label(service::ServiceContext& services, const
       Code::not_found,
       fmt::format("No cluster {} in {}/{}. The label of a client names a cluster, unless it is mapped: "
                   "config-center app mapping set spring-label {} default",
-                  quote(cluster), request.environment, fmt::join(request.applications, ","), quote(request.cluster)));
+                  quote_for_message(cluster), request.environment, fmt::join(request.applications, ","), quote_for_message(request.cluster)));
 }
 
 }  // namespace cc::api::spring

@@ -15,6 +15,6 @@ namespace cc::api::spring {
 // so that a client with a list of labels tries the next one.
 // requires: service::authorize_sources() succeeded.
 Task<Result<std::string>> resolve_label(service::ServiceContext& services, const service::RequestContext& ctx,
-                                           const service::SourcesRequest& request);
+                                           const service::PropertySourcesRequest& request);
 
 }  // namespace cc::api::spring

@@ -11,9 +11,9 @@
 
 namespace cc::api::spring {
 
-service::SourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
+service::PropertySourcesRequest make_sources_request(std::string_view environment, std::string_view applications,
                                            std::string_view profiles, std::string_view label) {
-  service::SourcesRequest request{.environment = std::string(environment),
+  service::PropertySourcesRequest request{.environment = std::string(environment),
                                   .applications = service::parse_name_list(applications),
                                   .cluster = std::string(label),
                                   .profiles = service::parse_name_list(profiles)};
@@ -37,11 +37,11 @@ std::optional<MergedFileName> parse_merged_file_name(std::string_view name) {
 }
 
 Result<bool> should_resolve_placeholders(const http::Request& request) {
-  const std::string value = request.query("resolvePlaceholders").value_or("");
+  const std::string value = request.query_param("resolvePlaceholders").value_or("");
   const auto is_value = [&value](std::string_view word) { return equals_ignore_case(trim(value), word); };
   if (std::ranges::any_of(std::array{"", "true", "on", "yes", "1"}, is_value)) return true;
   if (std::ranges::any_of(std::array{"false", "off", "no", "0"}, is_value)) return false;
-  return fail(Code::invalid_argument, fmt::format("resolvePlaceholders is {}. Use true or false", quote(value)));
+  return fail(Code::invalid_argument, fmt::format("resolvePlaceholders is {}. Use true or false", quote_for_message(value)));
 }
 
 std::optional<std::string> file_to_config_name(std::string_view file, std::string_view application) {

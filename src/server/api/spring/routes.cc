@@ -29,24 +29,24 @@ namespace {
 namespace json = boost::json;
 using service::PropertySource;
 using service::PropertySources;
-using service::SourcesRequest;
+using service::PropertySourcesRequest;
 
 constexpr std::string_view kPlainJson = "application/json";
 constexpr std::string_view kVersionedJson = "application/vnd.spring-cloud.config-server.v2+json";
 
 // Must be called before admit_client().
-service::RequestedNames names_with_label(const SourcesRequest& query) {
+service::RequestedNames names_with_label(const PropertySourcesRequest& query) {
   if (query.cluster.empty()) return {};
   return {.label = query.cluster, .applications = fmt::to_string(fmt::join(query.applications, ","))};
 }
 
 // Replaces the label in `query` by its cluster.
 Task<Result<service::RequestContext>> admit_client(service::ServiceContext& services, const http::Request& request,
-                                         SourcesRequest& query) {
+                                         PropertySourcesRequest& query) {
   const std::string authorization = extract_authorization(request);
   CO_TRY(service::RequestContext ctx, authenticate(services, request, authorization));
   CO_TRYV(service::authorize_sources(services, ctx, query));
-  service::assign_application(ctx.instance, *ctx.caller, query.applications.front());
+  service::assign_instance_application(ctx.instance, *ctx.caller, query.applications.front());
   if (query.cluster.contains(',')) {
     co_return fail(Code::invalid_argument,
                    "Several labels in one request are not supported. Set spring.cloud.config.send-all-labels to false");
@@ -69,7 +69,7 @@ void append_source(std::string& list, std::string_view name, std::span<const Pro
   for (const auto& [key, value, type] : service::merge_sources(documents)) {
     if (!std::exchange(first, false)) list += ',';
     list.append(text(key)).append(":");
-    list += type == ValueType::number || type == ValueType::boolean ? value : text(value);
+    list += type == FlatValueType::number || type == FlatValueType::boolean ? value : text(value);
   }
   list += "}}";
 }
@@ -84,8 +84,8 @@ std::string sources_json(const service::SelectedSources& found) {
   const std::span<const PropertySource> sources = found.sources;
   std::string list;
   std::size_t next = 0;
-  for (const ConfigRank& config : found.configs) {
-    std::size_t first = config.documents_end;
+  for (const ConfigPrecedence& config : found.config_ranks) {
+    std::size_t first = config.document_end_index;
     while (first > next && sources[first - 1].config->release->address_text == config.address &&
            !is_conditional(sources[first - 1]))
       --first;
@@ -95,8 +95,8 @@ std::string sources_json(const service::SelectedSources& found) {
       append_source(list, fmt::format("{} (document #{})", source.config->release->address_text, number),
                     sources.subspan(next, 1));
     }
-    append_source(list, config.address, sources.subspan(first, config.documents_end - first));
-    next = config.documents_end;
+    append_source(list, config.address, sources.subspan(first, config.document_end_index - first));
+    next = config.document_end_index;
   }
   return "[" + list + "]";
 }
@@ -115,41 +115,41 @@ std::string environment_json(std::string_view applications, std::string_view pro
   return text;
 }
 
-Task<Result<http::Response>> read_environment(service::ServiceContext& services, http::Request& request, SourcesRequest query) {
+Task<Result<http::Response>> read_environment(service::ServiceContext& services, http::Request& request, PropertySourcesRequest query) {
   const std::string &applications = request.path_params.at(1), &profiles = request.path_params.at(2);
   const std::string label = query.cluster;
   const service::RequestedNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background()) co_return http::Response();
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
-  CachedBodySpec body{.cache_key = service::ResponseKey("spring environment"),
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring environment"),
                   .owner = ctx.owner(),
                   .estimated_bytes = service::estimate_merge_bytes(*found, false),
-                  .build = [&] { return environment_json(applications, profiles, label, *found); }};
+                  .build_body = [&] { return environment_json(applications, profiles, label, *found); }};
   body.cache_key.add_parameter(applications).add_parameter(profiles).add_parameter(label).add_sources(found->cache_key);
   http::Response response(200);
-  response.header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
+  response.add_header("Content-Type", request.header("Accept").contains(kVersionedJson) ? kVersionedJson : kPlainJson);
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
 }
 
 // --- the same as one file ---
 
 // Spring's server replaces placeholders in the text of YAML, so `port: ${PORT:80}` becomes a number.
-void infer_resolved_types(FlatKeys& resolved, const FlatKeys& unresolved) {
+void infer_resolved_types(FlatKeyValues& resolved, const FlatKeyValues& unresolved) {
   for (std::size_t i = 0; i < resolved.size(); ++i) {
-    FlatKey& entry = resolved[i];
+    FlatKeyValue& entry = resolved[i];
     if (entry.value == unresolved[i].value || !is_number_or_boolean(entry.value)) continue;
-    entry.type = entry.value == "true" || entry.value == "false" ? ValueType::boolean : ValueType::number;
+    entry.type = entry.value == "true" || entry.value == "false" ? FlatValueType::boolean : FlatValueType::number;
   }
 }
 
 Result<std::string> render_merged_file(const PropertySources& sources, std::string_view format, bool resolve) {
-  FlatKeys keys = service::merge_sources(sources);
+  FlatKeyValues keys = service::merge_sources(sources);
   if (resolve) {
-    TRY(FlatKeys resolved, resolve_placeholders(keys));
+    TRY(FlatKeyValues resolved, resolve_placeholders(keys));
     if (format != "json") infer_resolved_types(resolved, keys);
     keys = std::move(resolved);
   }
@@ -157,20 +157,20 @@ Result<std::string> render_merged_file(const PropertySources& sources, std::stri
   return format == "properties" ? format_properties(keys) : to_nested_yaml(keys);
 }
 
-Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request, SourcesRequest query,
+Task<Result<http::Response>> read_merged(service::ServiceContext& services, http::Request& request, PropertySourcesRequest query,
                                          std::string_view format) {
   const service::RequestedNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background()) co_return http::Response();
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
   if (!service::is_fully_propagated(services))
     co_await service::await_applications_propagated(services, query.environment, query.applications);
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
-  CachedBodySpec body{.cache_key = service::ResponseKey("spring merged"),
+  CachedBodySpec body{.cache_key = service::ResponseCacheKey("spring merged"),
                   .owner = ctx.owner(),
                   .estimated_bytes = service::estimate_merge_bytes(*found, resolve),
-                  .build = [&] { return render_merged_file(found->sources, format, resolve); }};
+                  .build_body = [&] { return render_merged_file(found->sources, format, resolve); }};
   body.cache_key.add_parameter(format).add_parameter(resolve ? "resolved" : "").add_sources(found->cache_key);
   http::Response response = format == "json" ? http::Response::json(200, {}) : http::Response::text(200, {});
   co_return co_await make_cached_response(services, request, std::move(response), std::move(body));
@@ -179,7 +179,7 @@ Task<Result<http::Response>> read_merged(service::ServiceContext& services, http
 // --- one config as text ---
 
 // Of the applications or of the shared one. A file of a repository such as shop-dev.yml also has its old name.
-ReleasePtr find_file(const service::ServiceContext& services, const service::RequestContext& ctx, const SourcesRequest& query,
+ReleasePtr find_file(const service::ServiceContext& services, const service::RequestContext& ctx, const PropertySourcesRequest& query,
                      std::string_view file) {
   const std::array<std::string_view, 1> label{query.cluster};
   const auto clusters = service::cluster_search_order(label);
@@ -208,11 +208,11 @@ ReleasePtr find_file(const service::ServiceContext& services, const service::Req
   return nullptr;
 }
 
-Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request, SourcesRequest query,
+Task<Result<http::Response>> read_file(service::ServiceContext& services, http::Request& request, PropertySourcesRequest query,
                                        std::string_view file) {
   const service::RequestedNames names = names_with_label(query);
   CO_TRY(const service::RequestContext ctx, co_await admit_client(services, request, query));
-  if (service::is_selection_expensive(services, ctx, query) && request.try_defer()) co_return http::Response();
+  if (service::is_selection_expensive(services, ctx, query) && request.try_defer_to_background()) co_return http::Response();
   CO_TRY(const bool resolve, should_resolve_placeholders(request));
   ReleasePtr release = find_file(services, ctx, query, file);
   if (!service::is_fully_propagated(services))
@@ -230,11 +230,11 @@ Task<Result<http::Response>> read_file(service::ServiceContext& services, http::
   CO_TRY(const service::SelectedSourcesPtr found, co_await service::resolve_sources(services, ctx, query));
   record_instance_read(services, request, ctx, *found, kProtocol.name, names);
   CachedBodySpec body{
-      .cache_key = service::ResponseKey("spring file"), .owner = ctx.owner(), .estimated_bytes = service::kLargeResponseBytes, .build = [&] {
+      .cache_key = service::ResponseCacheKey("spring file"), .owner = ctx.owner(), .estimated_bytes = service::kLargeResponseBytes, .build_body = [&] {
         return resolve_text_placeholders(content, service::merge_sources(found->sources));
       }};
   body.cache_key.add_source(release.get()).add_sources(found->cache_key);
-  co_return co_await make_cached_response(services, request, make_format_response(release->format), std::move(body));
+  co_return co_await make_cached_response(services, request, make_empty_content_response(release->format), std::move(body));
 }
 
 // --- dispatch by the form of the path ---
@@ -243,17 +243,17 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
   const std::vector<std::string>& path = request.path_params;  // the environment, and one to four more segments
   const std::string& environment = path.at(0);
   if (path.size() == 5) {
-    const SourcesRequest query = make_sources_request(environment, path[1], path[2], path[3]);
+    const PropertySourcesRequest query = make_sources_request(environment, path[1], path[2], path[3]);
     co_return co_await read_file(services, request, query, path[4]);
   }
-  if (path.size() == 4 && request.query("useDefaultLabel")) {
-    const SourcesRequest query = make_sources_request(environment, path[1], path[2], {});
+  if (path.size() == 4 && request.query_param("useDefaultLabel")) {
+    const PropertySourcesRequest query = make_sources_request(environment, path[1], path[2], {});
     co_return co_await read_file(services, request, query, path[3]);
   }
   if (path.size() < 4) {
     if (const auto file = parse_merged_file_name(path.back())) {
       const std::string_view label = path.size() == 3 ? std::string_view(path[1]) : std::string_view();
-      const SourcesRequest query = make_sources_request(environment, file->application, file->profiles, label);
+      const PropertySourcesRequest query = make_sources_request(environment, file->application, file->profiles, label);
       co_return co_await read_merged(services, request, query, file->format);
     }
   }
@@ -262,7 +262,7 @@ Task<Result<http::Response>> read_path(service::ServiceContext& services, http::
                    fmt::format("{} has no profile. Use a path such as /shop/default or /shop-dev.yml", path.back()));
   }
   const std::string_view label = path.size() == 4 ? std::string_view(path[3]) : std::string_view();
-  const SourcesRequest query = make_sources_request(environment, path[1], path[2], label);
+  const PropertySourcesRequest query = make_sources_request(environment, path[1], path[2], label);
   co_return co_await read_environment(services, request, query);
 }
 

@@ -33,11 +33,11 @@ std::string sign_login_state(const LoginState& state, std::string_view secret) {
   return text + "." + compute_state_signature(text, secret);
 }
 
-std::optional<LoginState> verify_login_state(std::string_view text, std::string_view secret, Timestamp now) {
-  const std::size_t dot = text.find('.');
+std::optional<LoginState> verify_login_state(std::string_view signed_state, std::string_view secret, Timestamp now) {
+  const std::size_t dot = signed_state.find('.');
   if (dot == std::string_view::npos) return std::nullopt;
-  const std::string_view content = text.substr(0, dot);
-  if (!constant_time_equals(text.substr(dot + 1), compute_state_signature(content, secret))) return std::nullopt;
+  const std::string_view content = signed_state.substr(0, dot);
+  if (!constant_time_equals(signed_state.substr(dot + 1), compute_state_signature(content, secret))) return std::nullopt;
   // This installation has signed it, so the format is known.
   const boost::json::array parts = boost::json::parse(from_base64url(content).value_or("[]")).as_array();
   const auto part = [&](std::size_t index) { return std::string(parts.at(index).as_string()); };
@@ -52,13 +52,13 @@ std::optional<LoginState> verify_login_state(std::string_view text, std::string_
   return state;
 }
 
-std::string sanitize_return_path(std::string_view requested) {
-  const bool is_plain = std::ranges::all_of(requested, [](char c) { return c > ' ' && c < 0x7f && c != '\\'; });
+std::string sanitize_return_path(std::string_view requested_path) {
+  const bool is_plain = std::ranges::all_of(requested_path, [](char c) { return c > ' ' && c < 0x7f && c != '\\'; });
   // Browsers resolve "..", also when it is encoded, and treat a backslash as a slash.
-  const std::string path = percent_decode(requested.substr(0, requested.find_first_of("?#"))).value_or("..");
+  const std::string path = percent_decode(requested_path.substr(0, requested_path.find_first_of("?#"))).value_or("..");
   const bool goes_up =
       path.contains('\\') || std::ranges::any_of(split(path, '/'), [](std::string_view part) { return part == ".."; });
-  return std::string(is_plain && !goes_up && requested.starts_with(kConsolePath) && requested.size() <= 2000 ? requested : kConsolePath);
+  return std::string(is_plain && !goes_up && requested_path.starts_with(kConsolePath) && requested_path.size() <= 2000 ? requested_path : kConsolePath);
 }
 
 }  // namespace cc::api::sso

@@ -28,9 +28,9 @@ LoginState make_login_state(std::string return_path, Timestamp now);
 
 std::string sign_login_state(const LoginState& state, std::string_view secret);
 // Returns nullopt if this installation has not signed it, or if it has expired.
-std::optional<LoginState> verify_login_state(std::string_view text, std::string_view secret, Timestamp now);
+std::optional<LoginState> verify_login_state(std::string_view signed_state, std::string_view secret, Timestamp now);
 
 // A path of the console; the start page for any other path, so that a link cannot redirect the login to another site.
-std::string sanitize_return_path(std::string_view requested);
+std::string sanitize_return_path(std::string_view requested_path);
 
 }  // namespace cc::api::sso

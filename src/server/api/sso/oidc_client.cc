@@ -60,7 +60,7 @@ bool requires_secret_in_body(const json::object& metadata) {
 
 OidcClient::OidcClient(OidcOptions options, const Clock& clock) : options_(std::move(options)), clock_(clock) {}
 
-Result<OidcClient::Metadata> OidcClient::get_metadata() {
+Result<OidcClient::ProviderMetadata> OidcClient::get_metadata() {
   const std::scoped_lock lock(mutex_);
   const SteadyTime now = clock_.now();
   if (now < retry_at_) return fail(last_error_);
@@ -78,7 +78,7 @@ Result<OidcClient::Metadata> OidcClient::get_metadata() {
                .token_endpoint = get_string(found, "token_endpoint"),
                .userinfo_endpoint = get_string(found, "userinfo_endpoint"),
                .jwks_uri = get_string(found, "jwks_uri"),
-               .secret_in_body = requires_secret_in_body(found)};
+               .requires_secret_in_body = requires_secret_in_body(found)};
   metadata_expires_at_ = now + kMetadataTtl;
   return metadata_;
 }
@@ -90,7 +90,7 @@ std::unexpected<Error> OidcClient::mark_unavailable(Error error) {
 }
 
 Result<std::string> OidcClient::get_jwks(bool force_refresh) {
-  TRY(const Metadata metadata, get_metadata());
+  TRY(const ProviderMetadata metadata, get_metadata());
   const std::scoped_lock lock(mutex_);
   const SteadyTime now = clock_.now();
   const bool fetched_recently = jwks_fetched_at_ != SteadyTime{} && now < jwks_fetched_at_ + kMinJwksRefreshInterval;
@@ -104,11 +104,11 @@ Result<std::string> OidcClient::get_jwks(bool force_refresh) {
 }
 
 Result<std::string> OidcClient::authorization_endpoint() {
-  TRY(Metadata metadata, get_metadata());
+  TRY(ProviderMetadata metadata, get_metadata());
   return std::move(metadata.authorization_endpoint);
 }
 
-Result<json::object> OidcClient::verify_token(std::string_view id_token, const std::string& nonce) {
+Result<json::object> OidcClient::verify_id_token(std::string_view id_token, const std::string& nonce) {
   const identity::IdTokenExpectations expected{
       .issuer = options_.issuer, .client_id = options_.client_id, .nonce = nonce, .now = clock_.wall_time()};
   TRY(const std::string cached_jwks, get_jwks(false));
@@ -121,7 +121,7 @@ Result<json::object> OidcClient::verify_token(std::string_view id_token, const s
 }
 
 Result<json::object> OidcClient::exchange_code(const CodeExchangeRequest& exchange) {
-  TRY(const Metadata metadata, get_metadata());
+  TRY(const ProviderMetadata metadata, get_metadata());
   curl::Request request{.method = "POST", .headers = {{"Content-Type", "application/x-www-form-urlencoded"}}};
   std::string form =
       fmt::format("grant_type=authorization_code&code={}&redirect_uri={}&code_verifier={}",
@@ -129,7 +129,7 @@ Result<json::object> OidcClient::exchange_code(const CodeExchangeRequest& exchan
   const std::string client = percent_encode(options_.client_id), secret = percent_encode(options_.client_secret);
   if (secret.empty()) {
     form += "&client_id=" + client;
-  } else if (metadata.secret_in_body) {
+  } else if (metadata.requires_secret_in_body) {
     form += fmt::format("&client_id={}&client_secret={}", client, secret);
   } else {
     request.headers.emplace_back("Authorization", "Basic " + to_base64(fmt::format("{}:{}", client, secret)));
@@ -141,7 +141,7 @@ Result<json::object> OidcClient::exchange_code(const CodeExchangeRequest& exchan
     return mark_unavailable(response.error());
   }
   TRY(const json::object tokens, response);
-  TRY(json::object claims, verify_token(get_string(tokens, "id_token"), exchange.nonce));
+  TRY(json::object claims, verify_id_token(get_string(tokens, "id_token"), exchange.nonce));
 
   // Many providers return groups only from this endpoint.
   const std::string access = get_string(tokens, "access_token");

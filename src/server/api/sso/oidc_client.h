@@ -37,21 +37,21 @@ class OidcClient {
   const OidcOptions& options() const { return options_; }
 
  private:
-  struct Metadata {
+  struct ProviderMetadata {
     std::string authorization_endpoint, token_endpoint, userinfo_endpoint, jwks_uri;
-    bool secret_in_body = false;  // the token endpoint requires the client's secret in the body
+    bool requires_secret_in_body = false;  // the token endpoint requires the client's secret in the body
   };
-  Result<Metadata> get_metadata();
+  Result<ProviderMetadata> get_metadata();
   Result<std::string> get_jwks(bool force_refresh);
   // requires: mutex_ is held. Records that the provider has not responded: other requests fail immediately for a few
   // seconds.
   std::unexpected<Error> mark_unavailable(Error error);
-  Result<boost::json::object> verify_token(std::string_view id_token, const std::string& nonce);
+  Result<boost::json::object> verify_id_token(std::string_view id_token, const std::string& nonce);
 
   const OidcOptions options_;
   const Clock& clock_;
   std::mutex mutex_;
-  Metadata metadata_;      // guarded by mutex_, like all members below
+  ProviderMetadata metadata_;      // guarded by mutex_, like all members below
   SteadyTime metadata_expires_at_{};  // end of the cache time
   Error last_error_{};
   SteadyTime retry_at_{};

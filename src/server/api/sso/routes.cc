@@ -37,7 +37,7 @@ struct SsoRefs {
 
 http::Response redirect(std::string_view to) {
   http::Response response(302);
-  response.header("Location", to).header("Cache-Control", "no-store");
+  response.add_header("Location", to).add_header("Cache-Control", "no-store");
   return response;
 }
 
@@ -79,11 +79,11 @@ std::string render_paragraph(const ErrorValue& phrase, const http::Request& requ
 // Not a page of the console, which may be left out of the build. `html` must contain no text of the request.
 http::Response cli_login_page(unsigned status, std::string_view html) {
   http::Response response(status);
-  response.header("Content-Type", "text/html; charset=utf-8")
-      .header("Cache-Control", "no-store")
-      .header("Referrer-Policy", "no-referrer")
-      .header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'");
-  response.body(
+  response.add_header("Content-Type", "text/html; charset=utf-8")
+      .add_header("Cache-Control", "no-store")
+      .add_header("Referrer-Policy", "no-referrer")
+      .add_header("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'");
+  response.set_body(
       fmt::format(R"(<!doctype html><meta name="viewport" content="width=device-width"><title>config-center</title>)"
                   R"(<body style="font:16px/1.5 system-ui;max-width:36em;margin:15vh auto;padding:1em">{}</body>)",
                   html));
@@ -114,7 +114,7 @@ std::string state_cookie_name(std::string_view state) {
 }
 
 std::string browser_base_url(const SsoRefs& sign_on, const http::Request& request) {
-  std::string base = request.forwarded != nullptr ? request.forwarded->url : sign_on.options.console_url;
+  std::string base = request.forwarding_info != nullptr ? request.forwarding_info->external_url : sign_on.options.console_url;
   if (base.empty()) base = http::resolve_external_url(request).to_string();
   while (base.ends_with('/'))
     base.pop_back();
@@ -127,8 +127,8 @@ std::string callback_url(const SsoRefs& sign_on, const http::Request& request) {
 
 Result<LoginState> parse_login_request(const http::Request& request, Timestamp now) {
   TRYV(native::validate_query_names(request, {"return", "port", "challenge"}));
-  LoginState state = make_login_state(sanitize_return_path(request.query("return").value_or("")), now);
-  const auto challenge = request.query("challenge"), port = request.query("port");
+  LoginState state = make_login_state(sanitize_return_path(request.query_param("return").value_or("")), now);
+  const auto challenge = request.query_param("challenge"), port = request.query_param("port");
   if (!challenge && !port) return state;
   const std::uint64_t number = port ? parse_uint(*port, "port").value_or(0) : 0;
   if (!challenge || !identity::is_code_challenge(*challenge) || (port && (number < 1024 || number > 65535)))
@@ -155,9 +155,9 @@ Task<Result<http::Response>> handle_login(const SsoRefs& sign_on, service::Servi
                   "&code_challenge_method=S256{}",
                   *endpoint, endpoint->contains('?') ? '&' : '?', percent_encode(sign_on.provider.options().client_id),
                   percent_encode(callback_url(sign_on, request)), percent_encode(sign_on.options.scopes), state.state,
-                  state.nonce, identity::code_challenge(state.code_verifier), acr_parameter(sign_on.options)));
+                  state.nonce, identity::compute_code_challenge(state.code_verifier), acr_parameter(sign_on.options)));
   // Lax: the provider redirects the browser from another site.
-  response.header("Set-Cookie", fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}",
+  response.add_header("Set-Cookie", fmt::format("{}={}; Path={}; Max-Age={}; HttpOnly; SameSite=Lax{}",
                                             state_cookie_name(state.state), sign_login_state(state, services.jwt_secret),
                                             external_path(request, "/v1/sso/"), std::chrono::seconds(kLoginTimeout).count(),
                                             http::is_https_request(request) ? "; Secure" : ""));
@@ -193,11 +193,11 @@ Result<service::SsoIdentity> extract_identity(const json::object& claims, const 
 // The console gets a session. The command line gets a code, and the browser no session.
 Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::ServiceContext& services, const service::RequestContext& ctx,
                                               const http::Request& request, const LoginState& state) {
-  if (const auto error = request.query("error")) {
-    const std::string reason = request.query("error_description").value_or("");
+  if (const auto error = request.query_param("error")) {
+    const std::string reason = request.query_param("error_description").value_or("");
     co_return fail(errors::ProviderReportsError{.error = *error, .description = reason});
   }
-  const CodeExchangeRequest exchange{.code = request.query("code").value_or(""),
+  const CodeExchangeRequest exchange{.code = request.query_param("code").value_or(""),
                               .code_verifier = state.code_verifier,
                               .redirect_uri = callback_url(sign_on, request),
                               .nonce = state.nonce};
@@ -215,14 +215,14 @@ Task<Result<http::Response>> complete_sign_on(const SsoRefs& sign_on, service::S
   }
   CO_TRY(const contract::LoginResponse login, co_await service::log_in_with_sso(services, ctx, std::move(person)));
   http::Response response = redirect(external_path(request, state.return_path));
-  response.header("Set-Cookie", make_session_cookie(services, request, login.token,
-                                                   std::chrono::floor<std::chrono::seconds>(services.jwt_expiration)));
+  response.add_header("Set-Cookie", make_session_cookie(services, request, login.token,
+                                                   std::chrono::floor<std::chrono::seconds>(services.token_lifetime)));
   co_return response;
 }
 
 Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::ServiceContext& services, service::RequestContext ctx,
                                        http::Request& request) {
-  const std::string state_parameter = request.query("state").value_or("");
+  const std::string state_parameter = request.query_param("state").value_or("");
   const std::string name = state_cookie_name(state_parameter);
   const auto cookie = find_cookie(request.header("Cookie"), name);
   auto state = verify_login_state(cookie, services.jwt_secret, services.clock.wall_time());
@@ -231,7 +231,7 @@ Task<Result<http::Response>> handle_callback(const SsoRefs& sign_on, service::Se
   if (!state || state->state != state_parameter) co_return redirect_with_error(request, "expired");
   auto response = co_await complete_sign_on(sign_on, services, ctx, request, *state);
   if (!response) co_return reject_login(services, ctx, request, *state, response.error());
-  response->header("Set-Cookie", fmt::format("{}=; Path={}; Max-Age=0", name, external_path(request, "/v1/sso/")));
+  response->add_header("Set-Cookie", fmt::format("{}=; Path={}; Max-Age=0", name, external_path(request, "/v1/sso/")));
   co_return response;
 }
 
@@ -248,7 +248,7 @@ Task<Result<http::Response>> redeem_login_code(service::ServiceContext& services
 }  // namespace
 
 void add_routes(http::Router& router, service::ServiceContext& services, SsoContext& sso) {
-  const SsoRefs sign_on{sso.provider, sso.options};
+  const SsoRefs sign_on{sso.oidc_client, sso.options};
   services.sso_name = sso.options.display_name;
   services.sso_url = sso.options.console_url;
   const auto unavailable = [](const Error& error, const http::Request& request) {

@@ -20,7 +20,7 @@ struct Options {
 };
 
 struct SsoContext {
-  OidcClient provider;
+  OidcClient oidc_client;
   Options options;
 };
 

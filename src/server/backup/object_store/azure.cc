@@ -37,8 +37,8 @@ bool has_md5_mismatch(const HttpResponse& response, std::string_view expected) {
 
 class AzureStorage final : public Storage {
  public:
-  AzureStorage(AzureOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http), clock_(clock) {
-    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http, clock);
+  AzureStorage(AzureOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
+    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
   }
 
   std::string location(const std::string& name) const override {
@@ -46,7 +46,7 @@ class AzureStorage final : public Storage {
                        name);
   }
 
-  Result<std::vector<FileInfo>> list() override {
+  Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
@@ -54,35 +54,35 @@ class AzureStorage final : public Storage {
           {"restype", "container"}, {"comp", "list"}, {"prefix", options_.container.prefix}, {"delimiter", "/"}};
       if (!next.empty()) query.emplace_back("marker", next);
       TRY(const HttpResponse response, send({.query = std::move(query)}));
-      if (!response.is_success()) return response_error(response, errors::StoreListing{.place = location("")});
+      if (!response.is_success()) return http_response_error(response, errors::StoreListing{.place = location("")});
       pugi::xml_document document;
       const bool read = document.load_buffer(response.body.data(), response.body.size());
       const pugi::xml_node result = document.child("EnumerationResults");
       if (!read || !result) return fail(errors::StoreNotAzure{.url = options_.account.endpoint.url()});
       for (const pugi::xml_node blob : result.child("Blobs").children("Blob")) {
-        const std::string_view name = relative_name(options_.container, blob.child_value("Name"));
+        const std::string_view name = strip_bucket_prefix(options_.container, blob.child_value("Name"));
         TRY(const std::uint64_t bytes,
             parse_uint(blob.child("Properties").child_value("Content-Length"), "Content-Length"));
-        if (!name.empty()) files.push_back({.name = std::string(name), .bytes = bytes});
+        if (!name.empty()) files.push_back({.name = std::string(name), .size_bytes = bytes});
       }
       next = result.child_value("NextMarker");
     } while (!next.empty());
     return files;
   }
 
-  Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
+  Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
     const auto make_request = [&](std::string range) {
       return make_authorized_request({.blob = object_key(name), .headers = {{"x-ms-range", std::move(range)}}});
     };
     TRY(HttpResponse response, http_.get_range(make_request, offset, size));
     if (response.status == 416) return std::string();
-    if (!response.is_success()) return response_error(response, location(name));
+    if (!response.is_success()) return http_response_error(response, location(name));
     return std::move(response.body);
   }
 
-  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
-    return upload_file(*this, name, source_file, progress,
-                        [&](std::uint64_t bytes) { return put_in_blocks(name, source_file, bytes, progress); });
+  Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
+    return upload_file(*this, name, source_file, on_progress,
+                        [&](std::uint64_t bytes) { return put_in_blocks(name, source_file, bytes, on_progress); });
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
@@ -94,11 +94,11 @@ class AzureStorage final : public Storage {
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .blob = object_key(name)}));
-    if (!response.is_success() && response.status != 404) return response_error(response, errors::StoreRemoval{.place = location(name)});
+    if (!response.is_success() && response.status != 404) return http_response_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
-  Result<> clean_up() override { return {}; }  // the store deletes unfinished uploads itself
+  Result<> remove_stale_uploads() override { return {}; }  // the store deletes unfinished uploads itself
 
  private:
   std::string object_key(const std::string& name) const { return options_.container.prefix + name; }
@@ -115,14 +115,14 @@ class AzureStorage final : public Storage {
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.wall_time());
     request.headers.emplace_back("x-ms-date", fmt::format("{:%a, %d %b %Y %H:%M:%S} GMT", now));
     request.headers.emplace_back("x-ms-version", kVersion);
-    std::string query = encode_query(operation.query);
+    std::string query = encode_canonical_query(operation.query);
     if (pod_credentials_) {
-      TRY(const TemporaryCredentials credentials, pod_credentials_->get());
+      TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
       request.headers.emplace_back("authorization", "Bearer " + credentials.token);
-    } else if (account.key.empty()) {
+    } else if (account.shared_key.empty()) {
       query += (query.empty() ? "" : "&") + account.sas_token;
     } else {
-      request.headers.emplace_back("authorization", azure_authorization_header(request, account.name, account.key));
+      request.headers.emplace_back("authorization", build_azure_authorization_header(request, account.name, account.shared_key));
     }
     return HttpRequest{.method = operation.method,
                        .url = fmt::format("{}://{}{}{}{}", account.endpoint.scheme, account.endpoint.authority,
@@ -142,30 +142,30 @@ class AzureStorage final : public Storage {
     TRY(const HttpResponse response, send(operation, [&](const HttpResponse& reply) {
           return has_md5_mismatch(reply, checksum) || (reply.status == 400 && reply.body.contains("Md5Mismatch"));
         }));
-    if (!response.is_success()) return response_error(response, location(name));
+    if (!response.is_success()) return http_response_error(response, location(name));
     if (!has_md5_mismatch(response, checksum)) return {};
     TRYV(remove(name));
     return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
   }
 
-  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& progress) {
+  Result<> put_in_blocks(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& on_progress) {
     std::string list;
     // Unique for this upload, so that concurrent uploads of the same name do not interfere.
     const std::string id = to_hex(random_bytes(8));
     std::uint64_t count = 0;
-    TRYV(for_each_part(from, compute_part_size(bytes, kMaxBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+    TRYV(for_each_file_part(from, compute_part_size(bytes, kMaxBlocks), [&](std::uint64_t offset, std::string_view part) -> Result<> {
       const std::string block = to_base64(fmt::format("{}-{:08}", id, count++));
       TRYV(put_body(
           name,
           {.method = "PUT", .blob = object_key(name), .query = {{"comp", "block"}, {"blockid", block}}, .body = part}));
       list += fmt::format("<Latest>{}</Latest>", block);
-      if (progress) progress(offset + part.size(), bytes);
+      if (on_progress) on_progress(offset + part.size(), bytes);
       return {};
     }));
     const std::string body = fmt::format("<?xml version=\"1.0\" encoding=\"utf-8\"?><BlockList>{}</BlockList>", list);
     TRYV(put_body(name, {.method = "PUT", .blob = object_key(name), .query = {{"comp", "blocklist"}}, .body = body}));
     TRY(const HttpResponse head, send({.method = "HEAD", .blob = object_key(name)}));
-    if (!head.is_success()) return response_error(head, location(name));
+    if (!head.is_success()) return http_response_error(head, location(name));
     if (head.header("content-length") == std::to_string(bytes)) return {};
     TRYV(remove(name));
     return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
@@ -179,11 +179,11 @@ class AzureStorage final : public Storage {
 
 }  // namespace
 
-std::string extract_account_name(const Endpoint& endpoint) {
+std::string extract_azure_account_name(const Endpoint& endpoint) {
   return endpoint.path.empty() ? endpoint.authority.substr(0, endpoint.authority.find('.')) : endpoint.path.substr(1);
 }
 
-Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint) {
+Result<AzureAccount> parse_azure_connection_string(std::string_view text, std::string_view endpoint_override) {
   std::map<std::string, std::string, std::less<>> fields;
   for (const std::string_view field : split(trim(text), ';')) {
     const std::size_t equals = field.find('=');
@@ -191,9 +191,9 @@ Result<AzureAccount> parse_connection_string(std::string_view text, std::string_
   }
   AzureAccount out{.name = fields["AccountName"], .sas_token = fields["SharedAccessSignature"]};
   if (out.sas_token.starts_with('?')) out.sas_token.erase(0, 1);
-  if (const auto key = from_base64(fields["AccountKey"])) out.key = *key;
-  if (out.key.empty() && out.sas_token.empty()) return fail(errors::AzureCredentialsInvalid{});
-  std::string url(endpoint);
+  if (const auto key = from_base64(fields["AccountKey"])) out.shared_key = *key;
+  if (out.shared_key.empty() && out.sas_token.empty()) return fail(errors::AzureCredentialsInvalid{});
+  std::string url(endpoint_override);
   if (url.empty()) url = fields["BlobEndpoint"];
   if (url.empty()) {
     const std::string &protocol = fields["DefaultEndpointsProtocol"], &suffix = fields["EndpointSuffix"];
@@ -201,7 +201,7 @@ Result<AzureAccount> parse_connection_string(std::string_view text, std::string_
                      suffix.empty() ? "core.windows.net" : suffix);
   }
   TRY(out.endpoint, parse_endpoint(url));
-  if (out.name.empty()) out.name = extract_account_name(out.endpoint);  // for a shared access signature
+  if (out.name.empty()) out.name = extract_azure_account_name(out.endpoint);  // for a shared access signature
   return out;
 }
 

@@ -18,19 +18,19 @@ namespace cc::backup {
 struct AzureAccount {
   std::string name;
   Endpoint endpoint;  // https://ACCOUNT.blob.core.windows.net by default
-  std::string key;    // 64 bytes; empty if `sas_token` is set
+  std::string shared_key;    // 64 bytes; empty if `sas_token` is set
   std::string sas_token;    // "sv=…&sig=…", added to the query of each request
 };
 // From "https://ACCOUNT.blob.core.windows.net" or "http://host/ACCOUNT".
-std::string extract_account_name(const Endpoint& endpoint);
+std::string extract_azure_account_name(const Endpoint& endpoint);
 // Parses the connection string from Azure's portal: "AccountName=…;AccountKey=…;EndpointSuffix=…" or
-// "BlobEndpoint=…;SharedAccessSignature=…". `endpoint`: replaces the endpoint in it unless empty.
-Result<AzureAccount> parse_connection_string(std::string_view text, std::string_view endpoint);
+// "BlobEndpoint=…;SharedAccessSignature=…". `endpoint_override`: replaces the endpoint in it unless empty.
+Result<AzureAccount> parse_azure_connection_string(std::string_view text, std::string_view endpoint_override);
 
 struct AzureOptions {
   AzureAccount account;
   BucketPath container;
-  HttpClient::Options http;
+  HttpClient::Options http_options;
   std::optional<PodIdentity> pod_identity{};  // then `account` has no key and no signature
 };
 // Large files are uploaded in blocks, which become visible when their list is committed. The store deletes uncommitted

@@ -16,7 +16,7 @@ constexpr std::array<std::string_view, 11> kHeaders = {
 
 }  // namespace
 
-std::string azure_string_to_sign(const AzureRequest& request, std::string_view account) {
+std::string build_azure_string_to_sign(const AzureRequest& request, std::string_view account_name) {
   std::string out = request.method + "\n";
   for (const std::string_view name : kHeaders) {
     const auto found =
@@ -30,7 +30,7 @@ std::string azure_string_to_sign(const AzureRequest& request, std::string_view a
   std::ranges::sort(headers);
   for (const auto& [name, value] : headers)
     out += fmt::format("{}:{}\n", name, value);
-  out += fmt::format("/{}{}", account, request.path);
+  out += fmt::format("/{}{}", account_name, request.path);
   auto query = request.query;
   std::ranges::sort(query);
   for (const auto& [name, value] : query)
@@ -38,8 +38,8 @@ std::string azure_string_to_sign(const AzureRequest& request, std::string_view a
   return out;
 }
 
-std::string azure_authorization_header(const AzureRequest& request, std::string_view account, std::string_view key) {
-  return fmt::format("SharedKey {}:{}", account, to_base64(hmac_sha256(key, azure_string_to_sign(request, account))));
+std::string build_azure_authorization_header(const AzureRequest& request, std::string_view account_name, std::string_view shared_key) {
+  return fmt::format("SharedKey {}:{}", account_name, to_base64(hmac_sha256(shared_key, build_azure_string_to_sign(request, account_name))));
 }
 
 }  // namespace cc::backup

@@ -18,8 +18,8 @@ struct AzureRequest {
   std::uint64_t body_bytes = 0;
 };
 
-std::string azure_string_to_sign(const AzureRequest& request, std::string_view account);
-// The value of the header "authorization"; `key`: 64 bytes, decoded from Base64.
-std::string azure_authorization_header(const AzureRequest& request, std::string_view account, std::string_view key);
+std::string build_azure_string_to_sign(const AzureRequest& request, std::string_view account_name);
+// The value of the header "authorization"; `shared_key`: 64 bytes, decoded from Base64.
+std::string build_azure_authorization_header(const AzureRequest& request, std::string_view account_name, std::string_view shared_key);
 
 }  // namespace cc::backup

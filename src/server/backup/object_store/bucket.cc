@@ -5,16 +5,16 @@
 
 namespace cc::backup {
 
-Result<Endpoint> parse_endpoint(std::string_view text) {
-  const std::size_t colon = text.find("://");
-  const std::string_view scheme = text.substr(0, colon);
-  std::string_view rest = colon == std::string_view::npos ? "" : text.substr(colon + 3);
+Result<Endpoint> parse_endpoint(std::string_view url) {
+  const std::size_t colon = url.find("://");
+  const std::string_view scheme = url.substr(0, colon);
+  std::string_view rest = colon == std::string_view::npos ? "" : url.substr(colon + 3);
   while (rest.ends_with('/'))
     rest.remove_suffix(1);
   const std::string_view authority = rest.substr(0, rest.find('/'));
   if ((scheme != "http" && scheme != "https") || authority.empty() ||
       rest.find_first_of("?#@ ") != std::string_view::npos) {
-    return fail(errors::StoreEndpointInvalid{.endpoint = escape_unprintable(text, 200)});
+    return fail(errors::StoreEndpointInvalid{.endpoint = escape_unprintable(url, 200)});
   }
   return Endpoint{.scheme = std::string(scheme),
                   .authority = std::string(authority),
@@ -31,10 +31,10 @@ Result<BucketPath> parse_bucket_path(std::string_view text) {
   return BucketPath{.name = std::string(name), .prefix = std::move(prefix)};
 }
 
-std::string_view relative_name(const BucketPath& bucket, std::string_view key) {
-  if (!key.starts_with(bucket.prefix)) return {};
-  key.remove_prefix(bucket.prefix.size());
-  return key.contains('/') ? std::string_view() : key;
+std::string_view strip_bucket_prefix(const BucketPath& bucket, std::string_view object_key) {
+  if (!object_key.starts_with(bucket.prefix)) return {};
+  object_key.remove_prefix(bucket.prefix.size());
+  return object_key.contains('/') ? std::string_view() : object_key;
 }
 
 }  // namespace cc::backup

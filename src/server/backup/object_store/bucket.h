@@ -15,7 +15,7 @@ struct Endpoint {
   std::string url() const { return scheme + "://" + authority + path; }
 };
 // http://… or https://…; invalid_argument for anything else.
-Result<Endpoint> parse_endpoint(std::string_view text);
+Result<Endpoint> parse_endpoint(std::string_view url);
 
 struct BucketPath {
   std::string name;
@@ -25,6 +25,6 @@ struct BucketPath {
 Result<BucketPath> parse_bucket_path(std::string_view text);
 
 // The name after the bucket's prefix; empty if the key has another prefix or is in a subfolder.
-std::string_view relative_name(const BucketPath& bucket, std::string_view key);
+std::string_view strip_bucket_prefix(const BucketPath& bucket, std::string_view object_key);
 
 }  // namespace cc::backup

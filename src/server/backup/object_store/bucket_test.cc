@@ -24,10 +24,10 @@ TEST(Bucket, EndsItsPrefixWithASlash) {
 
 TEST(Bucket, ListsObjectsDirectlyBelowThePrefix) {
   const BucketPath bucket{.name = "backups", .prefix = "shop/"};
-  EXPECT_EQ(relative_name(bucket, "shop/one"), "one");
-  EXPECT_EQ(relative_name(bucket, "shop/older/one"), "");
-  EXPECT_EQ(relative_name(bucket, "shopping/one"), "");
-  EXPECT_EQ(relative_name(bucket, "shop/"), "");
+  EXPECT_EQ(strip_bucket_prefix(bucket, "shop/one"), "one");
+  EXPECT_EQ(strip_bucket_prefix(bucket, "shop/older/one"), "");
+  EXPECT_EQ(strip_bucket_prefix(bucket, "shopping/one"), "");
+  EXPECT_EQ(strip_bucket_prefix(bucket, "shop/"), "");
 }
 
 }  // namespace

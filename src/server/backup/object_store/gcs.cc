@@ -41,30 +41,30 @@ std::string string_or_empty(const boost::json::object& object, std::string_view 
 
 class GcsStorage final : public Storage {
  public:
-  GcsStorage(GcsOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http), clock_(clock) {
-    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http, clock);
+  GcsStorage(GcsOptions options, const Clock& clock) : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
+    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
   }
 
   std::string location(const std::string& name) const override {
     return fmt::format("gs://{}/{}{}", options_.bucket.name, options_.bucket.prefix, name);
   }
 
-  Result<std::vector<FileInfo>> list() override {
+  Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
       Query query{{"prefix", options_.bucket.prefix}, {"delimiter", "/"}, {"fields", "nextPageToken,items(name,size)"}};
       if (!next.empty()) query.emplace_back("pageToken", next);
       TRY(const HttpResponse response, send({.path = objects_path("/storage/v1"), .query = std::move(query)}));
-      if (!response.is_success()) return response_error(response, errors::StoreListing{.place = location("")});
+      if (!response.is_success()) return http_response_error(response, errors::StoreListing{.place = location("")});
       TRY(const boost::json::object result, parse_response_object(response, location("")));
       if (const auto* items = result.if_contains("items"); items != nullptr && items->is_array()) {
         for (const auto& item : items->get_array()) {
           if (!item.is_object()) continue;
           const std::string key = string_or_empty(item.get_object(), "name");
-          const std::string_view name = relative_name(options_.bucket, key);
+          const std::string_view name = strip_bucket_prefix(options_.bucket, key);
           TRY(const std::uint64_t bytes, parse_uint(string_or_empty(item.get_object(), "size"), "size"));
-          if (!name.empty()) files.push_back({.name = std::string(name), .bytes = bytes});
+          if (!name.empty()) files.push_back({.name = std::string(name), .size_bytes = bytes});
         }
       }
       next = string_or_empty(result, "nextPageToken");
@@ -72,7 +72,7 @@ class GcsStorage final : public Storage {
     return files;
   }
 
-  Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
+  Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
     const auto make_request = [&](std::string range) {
       return make_authorized_request({.path = object_path(name), .query = {{"alt", "media"}}, .headers = {{"range", std::move(range)}}});
     };
@@ -81,15 +81,15 @@ class GcsStorage final : public Storage {
       TRY(response, http_.get_range(make_request, offset, size));
     }
     if (response.status == 416) return std::string();
-    if (!response.is_success()) return response_error(response, location(name));
+    if (!response.is_success()) return http_response_error(response, location(name));
     return std::move(response.body);
   }
 
-  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
-    return upload_file(*this, name, source_file, progress, [&](std::uint64_t bytes) {
-      auto done = put_resumable(name, source_file, bytes, progress);
+  Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
+    return upload_file(*this, name, source_file, on_progress, [&](std::uint64_t bytes) {
+      auto done = put_resumable(name, source_file, bytes, on_progress);
       // The checksum covers the whole file, and is only known at its end.
-      if (!done && done.error().code == Code::corruption) done = put_resumable(name, source_file, bytes, progress);
+      if (!done && done.error().code == Code::corruption) done = put_resumable(name, source_file, bytes, on_progress);
       return done;
     });
   }
@@ -103,17 +103,17 @@ class GcsStorage final : public Storage {
                                          .headers = {{"content-type", "application/octet-stream"}},
                                          .body = text},
                                         has_mismatch));
-    if (!response.is_success()) return response_error(response, location(name));
+    if (!response.is_success()) return http_response_error(response, location(name));
     return verify_upload(name, response, text.size(), checksum);
   }
 
   Result<> remove(const std::string& name) override {
     TRY(const HttpResponse response, send({.method = "DELETE", .path = object_path(name)}));
-    if (!response.is_success() && response.status != 404) return response_error(response, errors::StoreRemoval{.place = location(name)});
+    if (!response.is_success() && response.status != 404) return http_response_error(response, errors::StoreRemoval{.place = location(name)});
     return {};
   }
 
-  Result<> clean_up() override { return {}; }  // the store deletes unfinished uploads itself
+  Result<> remove_stale_uploads() override { return {}; }  // the store deletes unfinished uploads itself
 
  private:
   std::string object_key(const std::string& name) const { return options_.bucket.prefix + name; }
@@ -127,13 +127,13 @@ class GcsStorage final : public Storage {
   // Returns the current token, or requests a new one if it has expired.
   Result<std::string> get_token() {
     if (pod_credentials_) {
-      TRY(const TemporaryCredentials credentials, pod_credentials_->get());
+      TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
       return credentials.token;
     }
     if (!token_.empty() && clock_.wall_time() < token_expires_at_) return token_;
     const auto make_request = [&]() -> Result<HttpRequest> {
       TRY(const std::string claim, make_jwt_assertion(options_.account, clock_.wall_time()));
-      token_request_body_ = encode_query({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", claim}});
+      token_request_body_ = encode_canonical_query({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"}, {"assertion", claim}});
       return HttpRequest{.method = "POST",
                          .url = options_.account.token_uri,
                          .headers = {{"content-type", "application/x-www-form-urlencoded"}},
@@ -142,7 +142,7 @@ class GcsStorage final : public Storage {
     TRY(const HttpResponse response, http_.send(make_request));
     if (!response.is_success()) {
       return fail(Code::permission_denied,
-                  response_error(response, errors::StoreToken{.account = options_.account.email}).error());
+                  http_response_error(response, errors::StoreToken{.account = options_.account.email}).error());
     }
     TRY(const boost::json::object result, parse_response_object(response, options_.account.token_uri));
     const auto* seconds = result.if_contains("expires_in");
@@ -158,7 +158,7 @@ class GcsStorage final : public Storage {
 
   Result<HttpRequest> make_authorized_request(const GcsOperation& operation) {
     TRY(const std::string bearer, get_token());
-    const std::string query = encode_query(operation.query);
+    const std::string query = encode_canonical_query(operation.query);
     HttpRequest request{
         .method = operation.method,
         .url = fmt::format("{}{}{}{}", options_.endpoint.url(), operation.path, query.empty() ? "" : "?", query),
@@ -177,19 +177,19 @@ class GcsStorage final : public Storage {
     return response;
   }
 
-  Result<> put_resumable(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& progress) {
+  Result<> put_resumable(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& on_progress) {
     TRY(const HttpResponse started, send({.method = "POST",
                                         .path = objects_path("/upload/storage/v1"),
                                         .query = {{"uploadType", "resumable"}, {"name", object_key(name)}},
                                         .headers = {{"x-upload-content-length", std::to_string(bytes)}}}));
-    if (!started.is_success()) return response_error(started, location(name));
+    if (!started.is_success()) return http_response_error(started, location(name));
     const std::string upload(started.header("location"));  // this URL grants write access
     Md5 checksum;
     HttpResponse last;
-    TRYV(for_each_part(from, compute_part_size(bytes, bytes), [&](std::uint64_t offset, std::string_view chunk) -> Result<> {
+    TRYV(for_each_file_part(from, compute_part_size(bytes, bytes), [&](std::uint64_t offset, std::string_view chunk) -> Result<> {
       checksum.update(chunk);
       TRY(last, put_chunk(name, upload, offset, chunk, bytes));
-      if (progress) progress(offset + chunk.size(), bytes);
+      if (on_progress) on_progress(offset + chunk.size(), bytes);
       return {};
     }));
     return verify_upload(name, last, bytes, to_base64(checksum.finish()));
@@ -215,7 +215,7 @@ class GcsStorage final : public Storage {
       };
       TRY(HttpResponse response, http_.send(make_request));
       if (response.is_success()) return response;
-      if (response.status != 308) return response_error(response, location(name));
+      if (response.status != 308) return http_response_error(response, location(name));
       const std::string_view range = response.header("range");  // "bytes=0-8388607"; none: nothing came
       std::uint64_t next = 0;
       if (!range.empty()) {

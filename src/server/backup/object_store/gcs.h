@@ -13,13 +13,13 @@
 
 namespace cc::backup {
 
-inline constexpr const char* kGoogleEndpoint = "https://storage.googleapis.com";
+inline constexpr const char* kDefaultGcsEndpoint = "https://storage.googleapis.com";
 
 struct GcsOptions {
-  ServiceAccount account;
+  GcsServiceAccount account;
   Endpoint endpoint;
   BucketPath bucket;
-  HttpClient::Options http;
+  HttpClient::Options http_options;
   std::optional<PodIdentity> pod_identity{};  // in place of `account`
 };
 // Large files are uploaded in pieces, and become visible with the last one. After a broken connection the upload

@@ -38,7 +38,7 @@ Result<std::string> sign_rs256(const std::string& private_key, std::string_view 
 
 }  // namespace
 
-Result<ServiceAccount> parse_service_account(std::string_view json) {
+Result<GcsServiceAccount> parse_service_account(std::string_view json) {
   boost::system::error_code parse_error;
   const auto parsed = boost::json::parse(json, parse_error);
   if (parse_error || !parsed.is_object()) return fail(errors::ServiceAccountNotJson{});
@@ -46,7 +46,7 @@ Result<ServiceAccount> parse_service_account(std::string_view json) {
     const auto* found = parsed.get_object().if_contains(name);
     return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
   };
-  ServiceAccount out{.email = text("client_email"),
+  GcsServiceAccount out{.email = text("client_email"),
                      .key_id = text("private_key_id"),
                      .private_key = text("private_key"),
                      .token_uri = text("token_uri")};
@@ -56,7 +56,7 @@ Result<ServiceAccount> parse_service_account(std::string_view json) {
   return out;
 }
 
-Result<std::string> make_jwt_assertion(const ServiceAccount& account, Timestamp now) {
+Result<std::string> make_jwt_assertion(const GcsServiceAccount& account, Timestamp now) {
   const auto issued = std::chrono::floor<std::chrono::seconds>(now.time_since_epoch());
   const boost::json::object header{{"alg", "RS256"}, {"typ", "JWT"}, {"kid", account.key_id}};
   const boost::json::object claim{{"iss", account.email},

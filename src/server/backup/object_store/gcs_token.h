@@ -10,14 +10,14 @@
 
 namespace cc::backup {
 
-struct ServiceAccount {
+struct GcsServiceAccount {
   std::string email, key_id, private_key;  // private_key in PEM format
   std::string token_uri;
 };
 // Parses the key file from Google: JSON with "client_email", "private_key", "private_key_id" and "token_uri".
-Result<ServiceAccount> parse_service_account(std::string_view json);
+Result<GcsServiceAccount> parse_service_account(std::string_view json);
 
 // A JSON Web Token (RS256) that requests permission to read and write objects.
-Result<std::string> make_jwt_assertion(const ServiceAccount& account, Timestamp now);
+Result<std::string> make_jwt_assertion(const GcsServiceAccount& account, Timestamp now);
 
 }  // namespace cc::backup

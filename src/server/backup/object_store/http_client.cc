@@ -33,17 +33,17 @@ std::string strip_query(std::string_view url) {
 }
 
 bool is_permanent_failure(curl::TransferFailure failure) {
-  return failure == curl::TransferFailure::untrusted || failure == curl::TransferFailure::unreadable_ca_file ||
+  return failure == curl::TransferFailure::untrusted_certificate || failure == curl::TransferFailure::unreadable_ca_file ||
          failure == curl::TransferFailure::invalid_url;
 }
 
-std::unexpected<Error> transport_error(const curl::TransferResult& transfer, const std::string& url, const curl::Options& options) {
+std::unexpected<Error> transport_error(const curl::TransferResult& transfer, const std::string& url, const curl::TransferOptions& options) {
   if (transfer.failure == curl::TransferFailure::unreadable_ca_file)
     return fail(errors::StoreCaFileUnreadable{.url = strip_query(url), .file = options.ca_file});
-  const Code code = transfer.failure == curl::TransferFailure::untrusted ? Code::permission_denied
+  const Code code = transfer.failure == curl::TransferFailure::untrusted_certificate ? Code::permission_denied
                     : is_permanent_failure(transfer.failure)              ? Code::invalid_argument
                                                              : Code::unavailable;
-  return fail(code, errors::StoreUnreachable{.url = strip_query(url), .cause = transfer.cause});
+  return fail(code, errors::StoreUnreachable{.url = strip_query(url), .cause = transfer.error_message});
 }
 
 void wait_before_retry(const curl::TransferResult& transfer, Backoff& backoff, const std::stop_token& stop) {
@@ -78,7 +78,7 @@ std::string parse_json_error_message(const std::string& body) {
 
 HttpClient::HttpClient(const Options& options)
     : options_{.ca_file = options.ca_file,
-               .trust = curl::TrustPolicy::file_and_system,
+               .trust_policy = curl::TrustPolicy::file_and_system,
                .timeout = options.timeout,
                .timeout_only_if_stalled = true,
                .stop = options.stop} {
@@ -103,12 +103,12 @@ Result<HttpResponse> HttpClient::send(const RequestFactory& make_request, const 
 }
 
 Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpRequest>(std::string range)>& make_request,
-                                     std::uint64_t offset, std::size_t size) {
+                                     std::uint64_t offset, std::size_t max_bytes) {
   Backoff backoff;
   std::optional<HttpResponse> out;
   for (int attempt = 1;; ++attempt) {
     const std::size_t received = out ? out->body.size() : 0;
-    TRY(const HttpRequest request, make_request(fmt::format("bytes={}-{}", offset + received, offset + size - 1)));
+    TRY(const HttpRequest request, make_request(fmt::format("bytes={}-{}", offset + received, offset + max_bytes - 1)));
     curl::TransferResult transfer = client_.transfer(request, options_);
     if (options_.stop.stop_requested()) return fail(errors::StopRequested{});
     HttpResponse& response = transfer.response;
@@ -117,7 +117,7 @@ Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpReques
       if (!response.body.empty()) attempt = 0;  // there was progress, so count the attempts again
       if (!out) out = HttpResponse{.status = response.status, .headers = response.headers};
       out->body += response.body;
-      if (complete || out->body.size() >= size) return *std::move(out);
+      if (complete || out->body.size() >= max_bytes) return *std::move(out);
     } else if (out && response.status == 416) {
       return *std::move(out);  // the connection broke after the last byte
     } else if (complete && !is_retryable_status(response.status)) {
@@ -131,7 +131,7 @@ Result<HttpResponse> HttpClient::get_range(const std::function<Result<HttpReques
   }
 }
 
-std::unexpected<Error> response_error(const HttpResponse& response, const ErrorValue& subject) {
+std::unexpected<Error> http_response_error(const HttpResponse& response, const ErrorValue& subject) {
   constexpr std::size_t kMaxMessageBytes = 300;
   std::string message = parse_xml_error_message(response.body);
   if (message.empty()) message = parse_json_error_message(response.body);

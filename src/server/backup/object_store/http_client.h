@@ -40,14 +40,14 @@ class HttpClient {
   // Reads part of a body; `make_request` is called with a Range ("bytes=5-9"). After a broken connection it continues where it
   // stopped. The result has all bytes, with the status of the first part; 416 means none.
   Result<HttpResponse> get_range(const std::function<Result<HttpRequest>(std::string range)>& make_request, std::uint64_t offset,
-                           std::size_t size);
+                           std::size_t max_bytes);
 
  private:
-  curl::Options options_;
+  curl::TransferOptions options_;
   curl::Client client_;
 };
 
 // The error for an unsuccessful response, with `subject` was requested (a place or a phrase) and the server's message.
-std::unexpected<Error> response_error(const HttpResponse& response, const ErrorValue& subject);
+std::unexpected<Error> http_response_error(const HttpResponse& response, const ErrorValue& subject);
 
 }  // namespace cc::backup

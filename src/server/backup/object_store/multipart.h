@@ -14,29 +14,29 @@
 
 namespace cc::backup {
 
-inline constexpr std::uint64_t kPartSize = 8u << 20;
+inline constexpr std::uint64_t kMinPartBytes = 8u << 20;
 
 // The part size for a file with at most `max_parts` parts.
-inline std::uint64_t compute_part_size(std::uint64_t bytes, std::uint64_t max_parts) {
-  const std::uint64_t min_size = (bytes + max_parts - 1) / max_parts;
-  return std::max(kPartSize, (min_size + kPartSize - 1) / kPartSize * kPartSize);
+inline std::uint64_t compute_part_size(std::uint64_t file_bytes, std::uint64_t max_parts) {
+  const std::uint64_t min_size = (file_bytes + max_parts - 1) / max_parts;
+  return std::max(kMinPartBytes, (min_size + kMinPartBytes - 1) / kMinPartBytes * kMinPartBytes);
 }
 
 // Uploads a file in one request if it is not larger than one part. For a larger file, calls `upload_multipart` with its size.
-inline Result<> upload_file(Storage& storage, const std::string& name, const Path& source, const ProgressCallback& progress,
-                             const std::function<Result<>(std::uint64_t bytes)>& upload_multipart) {
+inline Result<> upload_file(Storage& storage, const std::string& name, const Path& source, const ProgressCallback& on_progress,
+                             const std::function<Result<>(std::uint64_t file_bytes)>& upload_multipart) {
   std::error_code error;
-  const std::uint64_t bytes = std::filesystem::file_size(source, error);
+  const std::uint64_t file_bytes = std::filesystem::file_size(source, error);
   if (error) return fail(errors::BackupFileNotRead{.file = source.string(), .cause = error.message()});
-  if (bytes > kPartSize) return upload_multipart(bytes);
+  if (file_bytes > kMinPartBytes) return upload_multipart(file_bytes);
   TRY(const std::string content, read_file(source));
   TRYV(storage.put_text(name, content));
-  if (progress) progress(bytes, bytes);
+  if (on_progress) on_progress(file_bytes, file_bytes);
   return {};
 }
 
 // Calls `callback` for each part, with its offset. All parts except the last have this size.
-inline Result<> for_each_part(const Path& file, std::uint64_t part_bytes,
+inline Result<> for_each_file_part(const Path& file, std::uint64_t part_bytes,
                          const std::function<Result<>(std::uint64_t offset, std::string_view part)>& callback) {
   TRY(FileReader source, FileReader::open(file));
   std::string part;

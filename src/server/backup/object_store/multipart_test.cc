@@ -8,9 +8,9 @@ namespace cc::backup {
 namespace {
 
 TEST(Parts, GrowWithTheSizeOfTheFile) {
-  EXPECT_EQ(compute_part_size(1, 10'000), kPartSize);
-  EXPECT_EQ(compute_part_size(kPartSize * 10'000, 10'000), kPartSize);
-  EXPECT_EQ(compute_part_size(kPartSize * 10'000 + 1, 10'000), 2 * kPartSize);
+  EXPECT_EQ(compute_part_size(1, 10'000), kMinPartBytes);
+  EXPECT_EQ(compute_part_size(kMinPartBytes * 10'000, 10'000), kMinPartBytes);
+  EXPECT_EQ(compute_part_size(kMinPartBytes * 10'000 + 1, 10'000), 2 * kMinPartBytes);
 }
 
 TEST(Parts, CoverTheWholeFile) {
@@ -22,7 +22,7 @@ TEST(Parts, CoverTheWholeFile) {
                                        {"abcdefg", {"0:abc", "3:def", "6:g"}}}) {
     std::ofstream(file) << content;
     std::vector<std::string> got;
-    ASSERT_TRUE(for_each_part(file, 3, [&](std::uint64_t offset, std::string_view part) -> Result<> {
+    ASSERT_TRUE(for_each_file_part(file, 3, [&](std::uint64_t offset, std::string_view part) -> Result<> {
       got.push_back(std::to_string(offset) + ":" + std::string(part));
       return {};
     }));

@@ -30,7 +30,7 @@ std::optional<PodIdentity> aws_identity(const std::string& region) {
     const std::string regional =
         fmt::format("https://sts.{}.amazonaws.com{}/", region, region.starts_with("cn-") ? ".cn" : "");
     return PodIdentity{.kind = PodIdentity::Kind::aws_web_identity,
-                       .url = getenv_or("AWS_ENDPOINT_URL_STS", regional),
+                       .credentials_url = getenv_or("AWS_ENDPOINT_URL_STS", regional),
                        .token_file = token,
                        .form_fields = {{"Action", "AssumeRoleWithWebIdentity"},
                                 {"Version", "2011-06-15"},
@@ -38,9 +38,9 @@ std::optional<PodIdentity> aws_identity(const std::string& region) {
                                 {"RoleSessionName", getenv_or("AWS_ROLE_SESSION_NAME", "config-center")}}};
   }
   PodIdentity agent{.kind = PodIdentity::Kind::aws_agent,
-                    .url = getenv_or("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
+                    .credentials_url = getenv_or("AWS_CONTAINER_CREDENTIALS_FULL_URI"),
                     .token_file = getenv_or("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE")};
-  if (agent.url.empty() || agent.token_file.empty()) return std::nullopt;
+  if (agent.credentials_url.empty() || agent.token_file.empty()) return std::nullopt;
   return agent;
 }
 
@@ -51,7 +51,7 @@ std::optional<PodIdentity> azure_identity() {
   std::string host = getenv_or("AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com");
   if (host.ends_with('/')) host.pop_back();
   return PodIdentity{.kind = PodIdentity::Kind::azure,
-                     .url = fmt::format("{}/{}/oauth2/v2.0/token", host, percent_encode(tenant)),
+                     .credentials_url = fmt::format("{}/{}/oauth2/v2.0/token", host, percent_encode(tenant)),
                      .token_file = token,
                      .form_fields = {{"grant_type", "client_credentials"},
                               {"client_id", client},
@@ -65,7 +65,7 @@ std::optional<PodIdentity> google_identity() {
   const std::string host = getenv_or("GCE_METADATA_HOST", is_pod ? "metadata.google.internal" : "");
   if (host.empty()) return std::nullopt;
   return PodIdentity{.kind = PodIdentity::Kind::google,
-                     .url = fmt::format("http://{}/computeMetadata/v1/instance/service-accounts/default/token", host)};
+                     .credentials_url = fmt::format("http://{}/computeMetadata/v1/instance/service-accounts/default/token", host)};
 }
 
 bool is_local_endpoint(PodIdentity::Kind kind) {
@@ -84,10 +84,10 @@ TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kin
     document.load_buffer(body.data(), body.size());
     const pugi::xml_node credentials =
         document.document_element().child("AssumeRoleWithWebIdentityResult").child("Credentials");
-    return {.id = credentials.child_value("AccessKeyId"),
-            .secret = credentials.child_value("SecretAccessKey"),
+    return {.access_key_id = credentials.child_value("AccessKeyId"),
+            .secret_access_key = credentials.child_value("SecretAccessKey"),
             .token = credentials.child_value("SessionToken"),
-            .expires_at = parse_time(credentials.child_value("Expiration")).value_or(now)};
+            .expires_at = parse_timestamp(credentials.child_value("Expiration")).value_or(now)};
   }
   boost::system::error_code parse_error;
   const boost::json::value parsed = boost::json::parse(body, parse_error);
@@ -97,13 +97,13 @@ TemporaryCredentials parse_credentials(const std::string& body, PodIdentity::Kin
     return found->is_string() ? std::string(found->get_string()) : boost::json::serialize(*found);
   };
   if (kind == PodIdentity::Kind::aws_agent) {
-    return {.id = text("AccessKeyId"),
-            .secret = text("SecretAccessKey"),
+    return {.access_key_id = text("AccessKeyId"),
+            .secret_access_key = text("SecretAccessKey"),
             .token = text("Token"),
-            .expires_at = parse_time(text("Expiration")).value_or(now)};
+            .expires_at = parse_timestamp(text("Expiration")).value_or(now)};
   }
-  return {.id = {},
-          .secret = {},
+  return {.access_key_id = {},
+          .secret_access_key = {},
           .token = text("access_token"),
           .expires_at = now + parse_duration(text("expires_in") + "s").value_or(std::chrono::milliseconds(0))};
 }
@@ -118,10 +118,10 @@ std::optional<PodIdentity> find_pod_identity(const StorageOptions& options) {
   return std::nullopt;
 }
 
-PodCredentialsProvider::PodCredentialsProvider(PodIdentity identity, HttpClient::Options http, const Clock& clock)
-    : identity_(std::move(identity)), http_(identity_http_options(std::move(http), identity_.kind)), clock_(clock) {}
+PodCredentialsProvider::PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options, const Clock& clock)
+    : identity_(std::move(identity)), http_(identity_http_options(std::move(http_options), identity_.kind)), clock_(clock) {}
 
-Result<TemporaryCredentials> PodCredentialsProvider::get() {
+Result<TemporaryCredentials> PodCredentialsProvider::get_credentials() {
   if (cached_ && clock_.wall_time() + kCredentialsRefreshMargin < cached_->expires_at) return *cached_;
   auto fetched = fetch();
   if (!fetched) return fail(std::move(fetched).error().with_context(errors::StorePodIdentity{}));
@@ -134,17 +134,17 @@ Result<TemporaryCredentials> PodCredentialsProvider::fetch() {
   std::string body;
   const auto make_request = [&]() -> Result<HttpRequest> {
     if (kind == PodIdentity::Kind::google)
-      return HttpRequest{.url = identity_.url, .headers = {{"metadata-flavor", "Google"}}};
+      return HttpRequest{.url = identity_.credentials_url, .headers = {{"metadata-flavor", "Google"}}};
     const Result<std::string> file = read_file(identity_.token_file);
     if (!file) return fail(Code::permission_denied, file.error());  // not_found would mean that there is no backup
     const std::string token(trim(*file));
     if (kind == PodIdentity::Kind::aws_agent)
-      return HttpRequest{.url = identity_.url, .headers = {{"authorization", token}}};
+      return HttpRequest{.url = identity_.credentials_url, .headers = {{"authorization", token}}};
     auto form_fields = identity_.form_fields;
     form_fields.emplace_back(kind == PodIdentity::Kind::azure ? "client_assertion" : "WebIdentityToken", token);
-    body = encode_query(std::move(form_fields));
+    body = encode_canonical_query(std::move(form_fields));
     return HttpRequest{.method = "POST",
-                       .url = identity_.url,
+                       .url = identity_.credentials_url,
                        .headers = {{"content-type", "application/x-www-form-urlencoded"}},
                        .body = body};
   };
@@ -153,11 +153,11 @@ Result<TemporaryCredentials> PodCredentialsProvider::fetch() {
   TRY(const HttpResponse response, http_.send(make_request, should_retry));
   if (!response.is_success())
     return fail(response.status < 500 ? Code::permission_denied : Code::unavailable,
-                response_error(response, identity_.url).error());
+                http_response_error(response, identity_.credentials_url).error());
   TemporaryCredentials credentials = parse_credentials(response.body, kind, clock_.wall_time());
   // They become headers of requests.
-  if (credentials.token.empty() || escape_unprintable(credentials.id + credentials.token) != credentials.id + credentials.token)
-    return fail(errors::StoreGivesNoCredentials{.url = identity_.url});
+  if (credentials.token.empty() || escape_unprintable(credentials.access_key_id + credentials.token) != credentials.access_key_id + credentials.token)
+    return fail(errors::StoreGivesNoCredentials{.url = identity_.credentials_url});
   return credentials;
 }
 

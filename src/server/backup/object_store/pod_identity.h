@@ -16,7 +16,7 @@ namespace cc::backup {
 // Where and how to ask for them.
 struct PodIdentity {
   enum class Kind { aws_web_identity, aws_agent, azure, google } kind;
-  std::string url;
+  std::string credentials_url;
   std::string token_file{};                                 // the pod's own token; empty for google
   std::vector<std::pair<std::string, std::string>> form_fields{};  // beside that token
 };
@@ -24,7 +24,7 @@ struct PodIdentity {
 std::optional<PodIdentity> find_pod_identity(const StorageOptions& options);
 
 struct TemporaryCredentials {
-  std::string id, secret;  // only for S3
+  std::string access_key_id, secret_access_key;  // only for S3
   std::string token;
   Timestamp expires_at{};
 };
@@ -32,10 +32,10 @@ struct TemporaryCredentials {
 // Not thread-safe.
 class PodCredentialsProvider {
  public:
-  PodCredentialsProvider(PodIdentity identity, HttpClient::Options http, const Clock& clock);
+  PodCredentialsProvider(PodIdentity identity, HttpClient::Options http_options, const Clock& clock);
 
   // Asks for new ones if they expire within minutes. It then reads the pod's token again, which the kubelet renews.
-  Result<TemporaryCredentials> get();
+  Result<TemporaryCredentials> get_credentials();
 
  private:
   Result<TemporaryCredentials> fetch();

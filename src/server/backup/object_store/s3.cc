@@ -46,7 +46,7 @@ bool has_etag_mismatch(const HttpResponse& response, std::string_view expected) 
 
 Result<std::string> compute_file_md5(const Path& file) {
   Md5 checksum;
-  TRYV(for_each_part(file, kPartSize, [&](std::uint64_t, std::string_view part) -> Result<> {
+  TRYV(for_each_file_part(file, kMinPartBytes, [&](std::uint64_t, std::string_view part) -> Result<> {
     checksum.update(part);
     return {};
   }));
@@ -67,27 +67,27 @@ bool is_transmission_error(const HttpResponse& response) {
 // SeaweedFS lists uploads without a time. The name of a backup begins with the time of its creation:
 // "20261128T031500Z-r1042.ccbackup". Nothing if neither is known.
 std::optional<Timestamp> upload_start_time(std::string_view initiated, std::string_view name) {
-  if (const auto listed = parse_time(initiated)) return *listed;
+  if (const auto listed = parse_timestamp(initiated)) return *listed;
   constexpr std::size_t kTimeInName = 16;
   if (name.size() < kTimeInName) return std::nullopt;
-  const auto named = parse_time(fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
+  const auto named = parse_timestamp(fmt::format("{}-{}-{}:{}:{}", name.substr(0, 4), name.substr(4, 2), name.substr(6, 5),
                                             name.substr(11, 2), name.substr(13, 3)));
   return named ? std::optional(*named) : std::nullopt;
 }
 
 class S3Storage final : public Storage {
  public:
-  S3Storage(S3Options options, const Clock& clock) : options_(std::move(options)), http_(options_.http), clock_(clock) {
-    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http, clock);
+  S3Storage(S3Options options, const Clock& clock) : options_(std::move(options)), http_(options_.http_options), clock_(clock) {
+    if (options_.pod_identity) pod_credentials_.emplace(*options_.pod_identity, options_.http_options, clock);
     authority_ =
-        options_.virtual_host ? options_.bucket.name + "." + options_.endpoint.authority : options_.endpoint.authority;
+        options_.use_virtual_host ? options_.bucket.name + "." + options_.endpoint.authority : options_.endpoint.authority;
   }
 
   std::string location(const std::string& name) const override {
-    return fmt::format("{}://{}/{}{}", options_.scheme, options_.bucket.name, options_.bucket.prefix, name);
+    return fmt::format("{}://{}/{}{}", options_.display_scheme, options_.bucket.name, options_.bucket.prefix, name);
   }
 
-  Result<std::vector<FileInfo>> list() override {
+  Result<std::vector<FileInfo>> list_files() override {
     std::vector<FileInfo> files;
     std::string next;
     do {
@@ -98,16 +98,16 @@ class S3Storage final : public Storage {
       pugi::xml_document document;
       TRY(const pugi::xml_node result, parse_xml_root(document, response, "ListBucketResult"));
       for (const pugi::xml_node object : result.children("Contents")) {
-        const std::string_view name = relative_name(options_.bucket, object.child_value("Key"));
+        const std::string_view name = strip_bucket_prefix(options_.bucket, object.child_value("Key"));
         TRY(const std::uint64_t bytes, parse_uint(object.child_value("Size"), "Size"));
-        if (!name.empty()) files.push_back({.name = std::string(name), .bytes = bytes});
+        if (!name.empty()) files.push_back({.name = std::string(name), .size_bytes = bytes});
       }
       next = result.child("IsTruncated").text().as_bool() ? result.child_value("NextContinuationToken") : "";
     } while (!next.empty());
     return files;
   }
 
-  Result<std::string> get(const std::string& name, std::uint64_t offset, std::size_t size) override {
+  Result<std::string> read_range(const std::string& name, std::uint64_t offset, std::size_t size) override {
     const auto make_request = [&](std::string range) {
       return make_signed_request({.key = object_key(name), .headers = {{"range", std::move(range)}}});
     };
@@ -117,9 +117,9 @@ class S3Storage final : public Storage {
     return std::move(response.body);
   }
 
-  Result<> put(const std::string& name, const Path& source_file, const ProgressCallback& progress) override {
-    return upload_file(*this, name, source_file, progress,
-                        [&](std::uint64_t bytes) { return put_multipart(name, source_file, bytes, progress); });
+  Result<> put_file(const std::string& name, const Path& source_file, const ProgressCallback& on_progress) override {
+    return upload_file(*this, name, source_file, on_progress,
+                        [&](std::uint64_t bytes) { return put_multipart(name, source_file, bytes, on_progress); });
   }
 
   Result<> put_text(const std::string& name, const std::string& text) override {
@@ -137,7 +137,7 @@ class S3Storage final : public Storage {
     return {};
   }
 
-  Result<> clean_up() override {
+  Result<> remove_stale_uploads() override {
     TRY(const HttpResponse response, send({.query = {{"uploads", ""}, {"prefix", options_.bucket.prefix}}}));
     // rclone responds with NoSuchUpload until the bucket has had one.
     if (response.status == 501 || (response.status == 404 && response.body.contains("NoSuchUpload"))) return {};
@@ -146,7 +146,7 @@ class S3Storage final : public Storage {
     TRY(const pugi::xml_node result, parse_xml_root(document, response, "ListMultipartUploadsResult"));
     for (const pugi::xml_node upload : result.children("Upload")) {
       const std::string key = upload.child_value("Key");
-      const std::string_view name = relative_name(options_.bucket, key);
+      const std::string_view name = strip_bucket_prefix(options_.bucket, key);
       const auto started = upload_start_time(upload.child_value("Initiated"), name);
       if (name.empty() || !started || *started + kAbandonedUploadAge > clock_.wall_time()) continue;
       TRYV(abort(key, upload.child_value("UploadId")));
@@ -157,33 +157,33 @@ class S3Storage final : public Storage {
  private:
   std::string object_key(const std::string& name) const { return options_.bucket.prefix + name; }
 
-  Result<SigningKey> current_key() {
-    if (!pod_credentials_) return options_.key;
-    TRY(const TemporaryCredentials credentials, pod_credentials_->get());
-    return SigningKey{.id = credentials.id, .secret = credentials.secret, .token = credentials.token, .region = options_.key.region};
+  Result<S3SigningKey> current_key() {
+    if (!pod_credentials_) return options_.signing_key;
+    TRY(const TemporaryCredentials credentials, pod_credentials_->get_credentials());
+    return S3SigningKey{.access_key_id = credentials.access_key_id, .secret_access_key = credentials.secret_access_key, .session_token = credentials.token, .region = options_.signing_key.region};
   }
 
   Result<HttpRequest> make_signed_request(const S3Operation& operation) {
-    TRY(const SigningKey key, current_key());
+    TRY(const S3SigningKey key, current_key());
     const Timestamp now = clock_.wall_time();
     SignableRequest to_sign{.method = operation.method,
-                   .path = options_.virtual_host ? "/" : fmt::format("/{}/", percent_encode(options_.bucket.name)),
+                   .path = options_.use_virtual_host ? "/" : fmt::format("/{}/", percent_encode(options_.bucket.name)),
                    .query = operation.query,
                    .headers = operation.headers,
                    .payload_sha256 = sha256_hex(operation.body)};
-    if (operation.key.empty() && !options_.virtual_host) to_sign.path.pop_back();
+    if (operation.key.empty() && !options_.use_virtual_host) to_sign.path.pop_back();
     to_sign.path += percent_encode(operation.key, true);
     to_sign.headers.insert(
         to_sign.headers.end(),
         {{"host", authority_}, {"x-amz-content-sha256", to_sign.payload_sha256}, {"x-amz-date", format_amz_date(now)}});
-    if (!key.token.empty()) to_sign.headers.emplace_back("x-amz-security-token", key.token);
-    const std::string query = encode_query(operation.query);
+    if (!key.session_token.empty()) to_sign.headers.emplace_back("x-amz-security-token", key.session_token);
+    const std::string query = encode_canonical_query(operation.query);
     HttpRequest request{.method = operation.method,
                         .url = fmt::format("{}://{}{}{}{}", options_.endpoint.scheme, authority_, to_sign.path,
                                            query.empty() ? "" : "?", query),
                         .headers = to_sign.headers,
                         .body = operation.body};
-    request.headers.emplace_back("authorization", s3_authorization_header(key, to_sign, now));
+    request.headers.emplace_back("authorization", build_s3_authorization_header(key, to_sign, now));
     return request;
   }
 
@@ -198,7 +198,7 @@ class S3Storage final : public Storage {
                 [&](const HttpResponse& response) { return has_etag_mismatch(response, hex) || is_transmission_error(response); });
   }
 
-  Result<> put_multipart(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& progress) {
+  Result<> put_multipart(const std::string& name, const Path& from, std::uint64_t bytes, const ProgressCallback& on_progress) {
     const std::string key = object_key(name);
     TRY(const HttpResponse started, send({.method = "POST", .key = key, .query = {{"uploads", ""}}}));
     if (!started.is_success()) return s3_error(started, location(name));
@@ -207,9 +207,9 @@ class S3Storage final : public Storage {
     // Stores differ in the name of the root element.
     const std::string upload = document.document_element().child_value("UploadId");
     if (upload.empty()) return not_s3_error();
-    auto done = put_parts(name, upload, from, bytes, progress);
+    auto done = put_parts(name, upload, from, bytes, on_progress);
     if (!done) {
-      // Uploaded parts cost money until they are deleted. If that fails, clean_up() deletes them later.
+      // Uploaded parts cost money until they are deleted. If that fails, remove_stale_uploads() deletes them later.
       if (const auto aborted = abort(key, upload); !aborted)
         return fail(std::move(done).error().with_advice(errors::StorePartsRemain{.cause = aborted.error()}));
     }
@@ -217,10 +217,10 @@ class S3Storage final : public Storage {
   }
 
   Result<> put_parts(const std::string& name, const std::string& upload, const Path& from, std::uint64_t bytes,
-                     const ProgressCallback& progress) {
+                     const ProgressCallback& on_progress) {
     std::string parts, checksums;
     std::uint64_t count = 0;
-    TRYV(for_each_part(from, compute_part_size(bytes, kMaxParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
+    TRYV(for_each_file_part(from, compute_part_size(bytes, kMaxParts), [&](std::uint64_t offset, std::string_view part) -> Result<> {
       const std::string checksum = md5(part);
       TRY(const HttpResponse response,
           send_body({.method = "PUT",
@@ -232,7 +232,7 @@ class S3Storage final : public Storage {
       if (has_etag_mismatch(response, to_hex(checksum))) return fail(errors::UploadChecksumStaysWrong{.place = location(name)});
       checksums += checksum;
       parts += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", count, response.header("etag"));
-      if (progress) progress(offset + part.size(), bytes);
+      if (on_progress) on_progress(offset + part.size(), bytes);
       return {};
     }));
     const std::string list = fmt::format(
@@ -275,9 +275,9 @@ class S3Storage final : public Storage {
   std::unexpected<Error> not_s3_error() const { return fail(errors::StoreNotS3{.url = options_.endpoint.url()}); }
 
   std::unexpected<Error> s3_error(const HttpResponse& response, const ErrorValue& subject) const {
-    auto error = response_error(response, subject);
+    auto error = http_response_error(response, subject);
     const std::string_view region = response.header("x-amz-bucket-region");
-    if (region.empty() || region == options_.key.region) return error;
+    if (region.empty() || region == options_.signing_key.region) return error;
     return fail(std::move(error).error().with_advice(errors::StoreInOtherRegion{.region = region}));
   }
 

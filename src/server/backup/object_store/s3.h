@@ -15,13 +15,13 @@
 namespace cc::backup {
 
 struct S3Options {
-  std::string scheme = "s3";  // for messages
+  std::string display_scheme = "s3";  // for messages
   Endpoint endpoint;
   BucketPath bucket;
-  bool virtual_host = false;  // the bucket is part of the host name instead of the path
-  SigningKey key;
-  HttpClient::Options http;
-  std::optional<PodIdentity> pod_identity{};  // then `key` has only the region
+  bool use_virtual_host = false;  // the bucket is part of the host name instead of the path
+  S3SigningKey signing_key;
+  HttpClient::Options http_options;
+  std::optional<PodIdentity> pod_identity{};  // then `signing_key` has only the region
 };
 // Large files are uploaded in parts, and become visible when the last one is complete. The checksum that the store
 // reports for each part is compared, and a part with a wrong one is sent again.

@@ -51,7 +51,7 @@ std::string signed_header_names(const Fields& headers) {
 
 }  // namespace
 
-std::string encode_query(Fields query) {
+std::string encode_canonical_query(Fields query) {
   for (auto& [name, value] : query) {
     name = percent_encode(name);
     value = percent_encode(value);
@@ -63,9 +63,9 @@ std::string encode_query(Fields query) {
   return out;
 }
 
-std::string canonical_request(const SignableRequest& request) {
+std::string build_canonical_request(const SignableRequest& request) {
   const Fields headers = canonical_headers(request.headers);
-  std::string out = fmt::format("{}\n{}\n{}\n", request.method, request.path, encode_query(request.query));
+  std::string out = fmt::format("{}\n{}\n{}\n", request.method, request.path, encode_canonical_query(request.query));
   for (const auto& [name, value] : headers)
     out += fmt::format("{}:{}\n", name, value);
   return out + fmt::format("\n{}\n{}", signed_header_names(headers), request.payload_sha256);
@@ -75,16 +75,16 @@ std::string format_amz_date(Timestamp time) {
   return fmt::format("{:%Y%m%dT%H%M%SZ}", std::chrono::floor<std::chrono::seconds>(time));
 }
 
-std::string s3_authorization_header(const SigningKey& key, const SignableRequest& request, Timestamp time) {
+std::string build_s3_authorization_header(const S3SigningKey& key, const SignableRequest& request, Timestamp time) {
   const std::string timestamp = format_amz_date(time), day = timestamp.substr(0, timestamp.find('T'));
   const std::string scope = fmt::format("{}/{}/{}/aws4_request", day, key.region, key.service);
   const std::string to_sign =
-      fmt::format("{}\n{}\n{}\n{}", kAlgorithm, timestamp, scope, sha256_hex(canonical_request(request)));
-  std::string signing = "AWS4" + key.secret;
+      fmt::format("{}\n{}\n{}\n{}", kAlgorithm, timestamp, scope, sha256_hex(build_canonical_request(request)));
+  std::string signing = "AWS4" + key.secret_access_key;
   for (const std::string_view part : {std::string_view(day), std::string_view(key.region),
                                       std::string_view(key.service), std::string_view("aws4_request")})
     signing = hmac_sha256(signing, part);
-  return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", kAlgorithm, key.id, scope,
+  return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", kAlgorithm, key.access_key_id, scope,
                      signed_header_names(canonical_headers(request.headers)), to_hex(hmac_sha256(signing, to_sign)));
 }
 

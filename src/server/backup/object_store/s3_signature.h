@@ -11,9 +11,9 @@
 
 namespace cc::backup {
 
-struct SigningKey {
-  std::string id, secret;
-  std::string token = {};  // session token; empty if there is none
+struct S3SigningKey {
+  std::string access_key_id, secret_access_key;
+  std::string session_token = {};  // session token; empty if there is none
   std::string region;
   std::string service = "s3";
 };
@@ -27,12 +27,12 @@ struct SignableRequest {
 };
 
 // "a=1&b=", encoded, in the order in which it is signed.
-std::string encode_query(std::vector<std::pair<std::string, std::string>> query);
+std::string encode_canonical_query(std::vector<std::pair<std::string, std::string>> query);
 
-std::string canonical_request(const SignableRequest& request);
+std::string build_canonical_request(const SignableRequest& request);
 // "20150830T123600Z"
 std::string format_amz_date(Timestamp time);
 // The value of the header "authorization".
-std::string s3_authorization_header(const SigningKey& key, const SignableRequest& request, Timestamp time);
+std::string build_s3_authorization_header(const S3SigningKey& key, const SignableRequest& request, Timestamp time);
 
 }  // namespace cc::backup

@@ -162,11 +162,11 @@ const std::vector<TestVector> kSuite = {
 };
 
 TEST(SigV4, PassesTheTestSuiteOfAmazon) {
-  const SigningKey key{.id = "AKIDEXAMPLE",
-                       .secret = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY",
+  const S3SigningKey key{.access_key_id = "AKIDEXAMPLE",
+                       .secret_access_key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY",
                        .region = "us-east-1",
                        .service = "service"};
-  const Timestamp time = parse_time("2015-08-30T12:36:00.000Z").value();
+  const Timestamp time = parse_timestamp("2015-08-30T12:36:00.000Z").value();
   for (const TestVector& example : kSuite) {
     SignableRequest request{.method = std::string(example.method),
                    .path = percent_encode(example.path, true),
@@ -176,7 +176,7 @@ TEST(SigV4, PassesTheTestSuiteOfAmazon) {
     request.headers.emplace_back("Host", "example.amazonaws.com");
     request.headers.emplace_back("X-Amz-Date", format_amz_date(time));
     if (!example.token.empty()) request.headers.emplace_back("X-Amz-Security-Token", example.token);
-    EXPECT_THAT(s3_authorization_header(key, request, time), EndsWith("Signature=" + std::string(example.signature))) << example.name;
+    EXPECT_THAT(build_s3_authorization_header(key, request, time), EndsWith("Signature=" + std::string(example.signature))) << example.name;
   }
 }
 
@@ -185,13 +185,13 @@ class S3Examples : public testing::Test {
  protected:
   std::string authorized(std::string method, std::string path, Fields query, Fields headers,
                          std::string_view body = "") {
-    const SigningKey key{
-        .id = "AKIAIOSFODNN7EXAMPLE", .secret = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", .region = "us-east-1"};
-    const Timestamp time = parse_time("2013-05-24T00:00:00.000Z").value();
+    const S3SigningKey key{
+        .access_key_id = "AKIAIOSFODNN7EXAMPLE", .secret_access_key = "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", .region = "us-east-1"};
+    const Timestamp time = parse_timestamp("2013-05-24T00:00:00.000Z").value();
     headers.emplace_back("Host", "examplebucket.s3.amazonaws.com");
     headers.emplace_back("x-amz-content-sha256", sha256_hex(body));
     headers.emplace_back("x-amz-date", format_amz_date(time));
-    return s3_authorization_header(key,
+    return build_s3_authorization_header(key,
                          {.method = std::move(method),
                           .path = std::move(path),
                           .query = std::move(query),

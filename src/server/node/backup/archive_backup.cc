@@ -26,10 +26,10 @@ backup::ArchiveSummary make_history_reference(const Settings& settings) {
 
 // Fails if the archive does not belong to this cluster.
 Result<> check_archive_cluster(const std::string& cluster_id, const archive::ArchiveInfo& extent) {
-  if (extent.cluster_id.empty()) return fail(errors::BackupArchiveNotCreated{.server = extent.server});
+  if (extent.cluster_id.empty()) return fail(errors::BackupArchiveNotCreated{.server = extent.primary_endpoint});
   if (extent.cluster_id == cluster_id) return {};
   return fail(
-      errors::BackupArchiveOfOtherCluster{.server = extent.server, .found = extent.cluster_id, .cluster = cluster_id});
+      errors::BackupArchiveOfOtherCluster{.server = extent.primary_endpoint, .found = extent.cluster_id, .cluster = cluster_id});
 }
 
 // The reason why the archive does not belong to this cluster; "" if it does.
@@ -47,7 +47,7 @@ void set_history_position(backup::ArchiveSummary& history, const archive::Archiv
 Result<backup::ArchiveSummary> read_history_reference(const Settings& settings, const Path& copy, const Clock& clock) {
   backup::ArchiveSummary out = make_history_reference(settings);
   TRY(const auto local, state::ChangeFeed(copy).read_head({}));
-  const auto extent = archive::read_archive_info(archive_options(settings), clock);
+  const auto extent = archive::read_archive_info(make_archive_options(settings), clock);
   out.error = extent ? archive_mismatch_reason(local.cluster_id, *extent) : extent.error().message;
   if (out.error.empty()) set_history_position(out, *extent);
   return out;
@@ -66,7 +66,7 @@ void await_state(const state::ChangeFeed& feed, const state::FeedPosition& archi
 }
 
 std::string format_archive_location(const archive::ArchiveInfo& extent, const Settings& settings) {
-  return fmt::format("{}/{}", extent.server, settings.database.database);
+  return fmt::format("{}/{}", extent.primary_endpoint, settings.database.database);
 }
 
 using HistoryCollector = std::function<Result<backup::ArchiveSummary>(const Path& copy, const Path& dump)>;
@@ -81,7 +81,7 @@ Result<HistoryCollector> make_history_collector(const Settings& settings, const 
   if (settings.backup.archive != "included") {
     return HistoryCollector([settings, &clock](const Path& copy, const Path&) { return read_history_reference(settings, copy, clock); });
   }
-  const archive::Options options = archive_options(settings);
+  const archive::ArchiveOptions options = make_archive_options(settings);
   auto first = archive::ArchiveSnapshot::acquire(options, clock);
   if (!first) return history_not_included_error(std::move(first).error());
   const auto snapshot = std::make_shared<archive::ArchiveSnapshot>(*std::move(first));
@@ -90,13 +90,13 @@ Result<HistoryCollector> make_history_collector(const Settings& settings, const 
       [settings, options, snapshot, stop, &clock](const Path& copy, const Path& dump) -> Result<backup::ArchiveSummary> {
         TRY(const auto local, state::ChangeFeed(copy).read_head({}));
         // Nodes delete history that is archived. They may have deleted changes since then that this dump would lack.
-        if (is_behind(snapshot->info().position, local.archived)) {
+        if (is_behind(snapshot->info().position, local.archive_position)) {
           auto refreshed = archive::ArchiveSnapshot::acquire(options, clock);
           if (!refreshed) return history_not_included_error(std::move(refreshed).error());
           *snapshot = *std::move(refreshed);
         }
         if (auto matches = check_archive_cluster(local.cluster_id, snapshot->info()); !matches) return history_not_included_error(std::move(matches).error());
-        if (auto dumped = snapshot->dump(dump, stop); !dumped) return history_not_included_error(std::move(dumped).error());
+        if (auto dumped = snapshot->write_dump(dump, stop); !dumped) return history_not_included_error(std::move(dumped).error());
         backup::ArchiveSummary out = make_history_reference(settings);
         set_history_position(out, snapshot->info());
         return out;
@@ -105,47 +105,47 @@ Result<HistoryCollector> make_history_collector(const Settings& settings, const 
 
 }  // namespace
 
-archive::Options archive_options(const Settings& settings) {
+archive::ArchiveOptions make_archive_options(const Settings& settings) {
   const auto& database = settings.database;
   return {.hosts = database.host,
           .port = database.port,
           .username = database.username,
           .password = database.password,
           .database = database.database,
-          .sslmode = database.sslmode,
-          .root_certificate = database.root_certificate,
+          .ssl_mode = database.sslmode,
+          .ca_file = database.root_certificate,
           .pool_size = database.pool_size,
-          .max_lifetime = database.max_lifetime};
+          .max_connection_lifetime = database.max_lifetime};
 }
 
-Result<backup::CreateOptions> make_backup_source(const Settings& settings, const Path& state_file, const Clock& clock,
+Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file, const Clock& clock,
                                  const std::stop_token& stop) {
   TRY(auto history, make_history_collector(settings, state_file, clock, stop));
-  return backup::CreateOptions{.state_file = state_file,
+  return backup::CreateBackupOptions{.state_file = state_file,
                         .scratch_dir = settings.temp_dir,
                         .node_id = settings.raft.node_id,
                         .dump_archive = std::move(history),
                         .stop = stop};
 }
 
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view key,
-                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& progress,
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view encryption_key,
+                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& on_progress,
                                        const std::stop_token& stop) {
   const auto restore = [&](const backup::Manifest& manifest, const Path& dump) -> Result<> {
     Result<> result = fail(errors::VerifyNeedsDatabase{});
     if (!settings.database.host.empty()) {
       result = archive::verify_dump(
-          archive_options(settings), {.file = dump, .cluster_id = manifest.summary.position.cluster_id}, clock, stop);
+          make_archive_options(settings), {.file = dump, .cluster_id = manifest.state_summary.position.cluster_id}, clock, stop);
     }
     if (result) return result;
     return fail(std::move(result).error().with_context(errors::BackupHistoryNotVerified{.file = file.location()}));
   };
-  return backup::verify(file, key, backup::VerifyLevel::rows, scratch_dir, progress, restore, stop);
+  return backup::verify_backup(file, encryption_key, backup::VerifyLevel::rows, scratch_dir, on_progress, restore, stop);
 }
 
 ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster_id, const Clock& clock) {
   ArchiveInfo out{.location = fmt::format("{}/{}", settings.database.host, settings.database.database)};
-  const auto extent = archive::read_archive_info(archive_options(settings), clock);
+  const auto extent = archive::read_archive_info(make_archive_options(settings), clock);
   if (!extent) {
     out.error = extent.error().message;
     return out;
@@ -157,43 +157,43 @@ ArchiveInfo inspect_archive(const Settings& settings, const std::string& cluster
   return out;
 }
 
-Result<> check_history_restore(const Settings& settings, const backup::Manifest& manifest, bool replace,
+Result<> check_can_restore_history(const Settings& settings, const backup::Manifest& manifest, bool replace_existing,
                                const Clock& clock) {
-  TRYV(backup::require_dump(manifest, manifest.name()));
+  TRYV(backup::require_archive_dump(manifest, manifest.backup_name()));
   if (settings.database.host.empty()) {
     return fail(errors::HistoryRestoreNeedsDatabase{});
   }
-  TRYV(archive::check_restore_preconditions(archive_options(settings), replace, clock));
+  TRYV(archive::check_restore_preconditions(make_archive_options(settings), replace_existing, clock));
   return {};
 }
 
 Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
-                                             const Path& dump, bool replace, const Clock& clock) {
+                                             const Path& dump_file, bool replace_existing, const Clock& clock) {
   TRY(const auto result,
-      archive::restore_dump(archive_options(settings),
-                            {.file = dump, .cluster_id = manifest.summary.position.cluster_id}, replace, clock));
+      archive::restore_dump(make_archive_options(settings),
+                            {.file = dump_file, .cluster_id = manifest.state_summary.position.cluster_id}, replace_existing, clock));
   kBackupLog.info(
       "restored the history into the archive",
-      {{"server", result.info.server}, {"revision", result.info.revision}, {"set_aside", result.previous_archive.name}});
+      {{"server", result.info.primary_endpoint}, {"revision", result.info.revision}, {"set_aside", result.previous_archive.name}});
   return HistoryRestoreResult{
       .location = format_archive_location(result.info, settings), .revision = result.info.revision, .previous_history = result.previous_archive};
 }
 
-Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace,
-                                        const Clock& clock, const backup::ProgressCallback& progress) {
-  TRY(const std::string key, find_backup_key(settings, file));
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace_existing,
+                                        const Clock& clock, const backup::ProgressCallback& on_progress) {
+  TRY(const std::string key, find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest stored_manifest, backup::read_manifest(file, key));
-  TRYV(check_history_restore(settings, stored_manifest, replace, clock));
+  TRYV(check_can_restore_history(settings, stored_manifest, replace_existing, clock));
   if (const auto state_file = find_state_file(settings)) {
     TRY(const auto local, state::ChangeFeed(*state_file).read_head({}));
-    if (const std::string& backup_cluster_id = stored_manifest.summary.position.cluster_id; local.cluster_id != backup_cluster_id) {
+    if (const std::string& backup_cluster_id = stored_manifest.state_summary.position.cluster_id; local.cluster_id != backup_cluster_id) {
       return fail(errors::HistoryRestoreOfOtherCluster{
           .folder = settings.data_dir.string(), .cluster = local.cluster_id, .backup_cluster = backup_cluster_id});
     }
   }
   TRY(const backup::ScratchDirectory scratch_dir, backup::ScratchDirectory::create(settings.temp_dir));
-  TRY(const backup::Manifest manifest, backup::extract_dump(file, key, scratch_dir.dump_file(), progress));
-  return restore_history_dump(settings, manifest, scratch_dir.dump_file(), replace, clock);
+  TRY(const backup::Manifest manifest, backup::extract_archive_dump(file, key, scratch_dir.dump_file(), on_progress));
+  return restore_history_dump(settings, manifest, scratch_dir.dump_file(), replace_existing, clock);
 }
 
 }  // namespace cc::node

@@ -16,19 +16,19 @@
 namespace cc::node {
 
 // requires: an archive is configured (database.host)
-archive::Options archive_options(const Settings& settings);
+archive::ArchiveOptions make_archive_options(const Settings& settings);
 
 // Returns what a backup of the state in that file consists of. backup.archive decides about the history; without a
 // configured archive there is none. With "referenced", an unreachable archive is no error; the manifest records it.
 // With "included", a snapshot of the archive is held from this call on. It is not newer than the state in the backup,
 // so a restored node has all changes that the snapshot lacks. The clock must outlive the result.
-Result<backup::CreateOptions> make_backup_source(const Settings& settings, const Path& state_file, const Clock& clock,
+Result<backup::CreateBackupOptions> make_backup_options(const Settings& settings, const Path& state_file, const Clock& clock,
                                  const std::stop_token& stop = {});
 
 // As backup::verify() with Level::rows. If the backup includes the history, it is restored into temporary tables of the
 // database in the settings: without that database, the backup is not verified.
-Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view key,
-                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& progress = {},
+Result<backup::Manifest> verify_backup(const Settings& settings, const backup::FileRef& file, std::string_view encryption_key,
+                                       const Path& scratch_dir, const Clock& clock, const backup::ProgressCallback& on_progress = {},
                                        const std::stop_token& stop = {});
 
 // The current position of the archive that belongs to a backup of this cluster.
@@ -47,13 +47,13 @@ struct HistoryRestoreResult {
   archive::RenamedArchive previous_history;  // the previous history
 };
 // The errors that restore_history_dump() and restore_history() would return before they change anything.
-Result<> check_history_restore(const Settings& settings, const backup::Manifest& manifest, bool replace,
+Result<> check_can_restore_history(const Settings& settings, const backup::Manifest& manifest, bool replace_existing,
                                const Clock& clock);
 // Restores the history from a dump that was extracted from the backup with this manifest; see archive::restore_dump().
 Result<HistoryRestoreResult> restore_history_dump(const Settings& settings, const backup::Manifest& manifest,
-                                             const Path& dump, bool replace, const Clock& clock);
+                                             const Path& dump_file, bool replace_existing, const Clock& clock);
 // The same, directly from the backup. The state in the backup is not used.
-Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace,
-                                        const Clock& clock, const backup::ProgressCallback& progress = {});
+Result<HistoryRestoreResult> restore_history(const Settings& settings, const backup::FileRef& file, bool replace_existing,
+                                        const Clock& clock, const backup::ProgressCallback& on_progress = {});
 
 }  // namespace cc::node

@@ -47,9 +47,9 @@ struct ClusterClone {
 
 // The cluster of the latest backup, if that was restored from `local_timeline`.
 ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, const state::Timeline& local_timeline) {
-  const backup::StoredBackup* const latest = backup::find_latest(backups);
+  const backup::StoredBackup* const latest = backup::find_latest_backup(backups);
   if (latest == nullptr) return {};
-  const state::Timeline& backup_timeline = latest->manifest->summary.timeline;
+  const state::Timeline& backup_timeline = latest->manifest->state_summary.timeline;
   const auto original = std::ranges::find(backup_timeline.ancestors, local_timeline.id, &state::Timeline::Ancestor::id);
   if (original == backup_timeline.ancestors.end()) return {};
   return {.timeline = backup_timeline.id, .restored_at = original->ended_at};
@@ -57,14 +57,14 @@ ClusterClone find_newer_clone(const std::vector<backup::StoredBackup>& backups, 
 
 }  // namespace
 
-Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, const Clock& clock,
+Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
                                                       const std::stop_token& stop) {
   const auto& config = settings.backup;
   backup::StorageOptions options{.type = config.type,
                                  .path = config.path,
                                  .endpoint = config.endpoint,
                                  .region = config.region,
-                                 .addressing = config.addressing,
+                                 .addressing_style = config.addressing,
                                  .credentials = config.credentials,
                                  .ca_file = config.ca_file,
                                  .timeout = config.timeout};
@@ -79,29 +79,29 @@ Result<backup::FileRef> find_backup(const Settings& settings, const std::string&
                                  const std::stop_token& stop) {
   std::error_code error;
   const bool is_file = std::filesystem::exists(name, error);
-  if (is_file) return backup::make_local_file(name);
-  TRY(auto storage, open_storage(settings, clock, stop));
+  if (is_file) return backup::make_local_file_ref(name);
+  TRY(auto storage, open_backup_storage(settings, clock, stop));
   std::string_view rest = name;
   if (const std::string prefix = storage->location(""); rest.starts_with(prefix)) rest.remove_prefix(prefix.size());
-  if (rest.contains('/')) return backup::make_local_file(name);
+  if (rest.contains('/')) return backup::make_local_file_ref(name);
   std::string object_name(rest);
   if (!rest.ends_with(backup::kFileExtension)) object_name += backup::kFileExtension;
   return backup::FileRef{std::move(storage), std::move(object_name)};
 }
 
 Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                      const std::string& key, const Path& state_file, Timestamp now) {
-  TRY(auto backups, backup::list_backups(storage, key, now));
-  TRY(const state::Timeline local_timeline, state::read_file_timeline(state_file));
+                                                      const std::string& encryption_key, const Path& state_file, Timestamp now) {
+  TRY(auto backups, backup::list_backups(storage, encryption_key, now));
+  TRY(const state::Timeline local_timeline, state::read_timeline_from_file(state_file));
   backup::filter_by_timeline(backups, local_timeline);
   return backups;
 }
 
-backup::RetentionPolicy backup_retention(const Settings& settings) {
+backup::RetentionPolicy make_backup_retention_policy(const Settings& settings) {
   return {.max_backups = settings.backup.max_backups, .max_age = settings.backup.max_age};
 }
 
-backup::RevisionAgeFn make_backup_age_function(const Path& state_file) {
+backup::RevisionAgeFn make_revision_age_function(const Path& state_file) {
   auto ages = state::read_cluster_clock(state_file);
   if (!ages) kBackupLog.warn("cannot determine the age of backups: none is deleted by age", {{"reason", ages.error()}});
   return [ages = std::move(ages).value_or(state::ClusterClock())](Revision revision) { return ages.revision_age(revision); };
@@ -115,7 +115,7 @@ BackupScheduler::BackupScheduler(const Settings& settings, const Path& state_fil
 
 // A backup in a local folder is known only to the node that has made it, which may no longer be the leader.
 void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
-  const auto storage = open_storage(settings_, clock_, stop);
+  const auto storage = open_backup_storage(settings_, clock_, stop);
   if (!storage) return;  // run() logs it
   while (!stop.stop_requested())
     interruptible_sleep(refresh_backup_list(*storage) ? kBackupListInterval : kMinBackupRetryDelay, stop);
@@ -129,11 +129,11 @@ BackupScheduler::Status BackupScheduler::status() const {
 // Lists the backups and sets the status from the newest verified one, also after a start. Ignores backups with a time
 // in the future, which were made while the clock was ahead: they would delay the next backup and the alert for
 // missing backups.
-Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(const Storage& storage) {
-  const std::uint64_t number = ++refreshes_started_;
+Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(const StoragePtr& storage) {
+  const std::uint64_t number = ++refresh_sequence_;
   const Timestamp now = clock_.wall_time();
   TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, now));
-  TRY(const state::Timeline local_timeline, state::read_file_timeline(state_file_));
+  TRY(const state::Timeline local_timeline, state::read_timeline_from_file(state_file_));
   ClusterClone clone = find_newer_clone(backups, local_timeline);
   // Until its first backup, a restored cluster is protected by those from before the restore.
   std::erase_if(backups, [&](const backup::StoredBackup& stored) {
@@ -149,11 +149,11 @@ Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(c
   };
   const auto best = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
   const std::lock_guard lock(mutex_);
-  if (number >= applied_refresh_) {  // otherwise the other thread has a newer list
-    applied_refresh_ = number;
-    status_.last_success_at = latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->time); });
+  if (number >= applied_refresh_sequence_) {  // otherwise the other thread has a newer list
+    applied_refresh_sequence_ = number;
+    status_.last_success_at = latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->created_at); });
     status_.last_verified_at = latest([](const backup::StoredBackup& stored) { return stored.verified_at; });
-    status_.last_size_bytes = best != backups.end() ? best->bytes : 0;
+    status_.last_size_bytes = best != backups.end() ? best->size_bytes : 0;
     newer_clone_timeline_ = std::move(clone.timeline);
     clone_restored_at_ = clone.restored_at;
   }
@@ -179,18 +179,18 @@ void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBacku
   const auto latest = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
   const Timestamp now = clock_.wall_time();
   const auto is_recent = [&](const backup::StoredBackup& stored) {
-    return stored.restored_at && *stored.restored_at <= now && *stored.restored_at + interval > now;
+    return stored.restore_tested_at && *stored.restore_tested_at <= now && *stored.restore_tested_at + interval > now;
   };
   if (interval.count() == 0 || latest == backups.end() || std::ranges::any_of(backups, is_recent)) return;
-  auto result = trial_restore(settings_, latest->file, settings_.temp_dir, clock_, {}, stop);
+  auto result = run_trial_restore(settings_, latest->file, settings_.temp_dir, clock_, {}, stop);
   if (stop.stop_requested()) return;  // the next leader repeats it
   Result<> recorded;
-  if (result) recorded = backup::mark_restored(latest->file, clock_.wall_time());
+  if (result) recorded = backup::mark_restore_tested(latest->file, clock_.wall_time());
   if (!result || !recorded) {
     kBackupLog.error("trial restore of a backup failed",
                      {{"file", latest->file.location()}, {"reason", result ? recorded.error() : result.error()}});
     const std::lock_guard lock(mutex_);
-    ++status_.failures;
+    ++status_.failure_count;
     status_.last_restore_failure_at = clock_.wall_time();
     return;
   }
@@ -198,15 +198,15 @@ void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBacku
 }
 
 // A failure to delete old files does not make the new backup fail. It is retried after the next backup.
-void BackupScheduler::clean_up(const Storage& storage, const std::stop_token& stop) {
-  if (const auto cleaned = backup::remove_orphans(*storage); !cleaned)
+void BackupScheduler::run_post_backup_tasks(const StoragePtr& storage, const std::stop_token& stop) {
+  if (const auto cleaned = backup::remove_orphaned_files(*storage); !cleaned)
     kBackupLog.warn("cannot delete the files of interrupted backups", {{"reason", cleaned.error()}});
   const auto backups = refresh_backup_list(storage);
   if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
   trial_restore_if_due(*backups, stop);
   if (stop.stop_requested()) return;
-  for (const backup::StoredBackup& old : backup::select_expired(*backups, backup_retention(settings_), make_backup_age_function(state_file_))) {
-    if (const auto removed = backup::remove(old); !removed) {
+  for (const backup::StoredBackup& old : backup::select_expired_backups(*backups, make_backup_retention_policy(settings_), make_revision_age_function(state_file_))) {
+    if (const auto removed = backup::remove_backup(old); !removed) {
       kBackupLog.warn("cannot delete an old backup", {{"reason", removed.error()}});
     } else {
       kBackupLog.info("deleted an old backup", {{"file", old.file.location()}});
@@ -215,40 +215,40 @@ void BackupScheduler::clean_up(const Storage& storage, const std::stop_token& st
 }
 
 // A user may have verified the backup since its verification failed here.
-void BackupScheduler::remove_unless_verified(const Storage& storage, const std::string& name) {
+void BackupScheduler::remove_unless_verified(const StoragePtr& storage, const std::string& name) {
   const auto backups = refresh_backup_list(storage);
   if (!backups) return kBackupLog.warn("cannot list the backups", {{"reason", backups.error()}});
   const auto old = std::ranges::find_if(*backups, [&](const backup::StoredBackup& stored) { return stored.file.name == name; });
   if (old == backups->end() || old->verified_at) return;
-  if (const auto removed = backup::remove(*old); !removed)
+  if (const auto removed = backup::remove_backup(*old); !removed)
     kBackupLog.warn("cannot delete a backup that was not verified", {{"reason", removed.error()}});
 }
 
-Result<> BackupScheduler::create_and_verify(const Storage& storage, const std::stop_token& stop) {
+Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std::stop_token& stop) {
   const SteadyTime started_at = clock_.now();
   const std::string& key = settings_.security.encryption_key;
-  const auto create = [&]() -> Result<backup::CreateResult> {
-    TRY(const backup::CreateOptions source, make_backup_source(settings_, state_file_, clock_, stop));
-    return backup::create(source, storage, key, clock_.wall_time());  // releases the snapshot of the archive afterwards
+  const auto create = [&]() -> Result<backup::CreateBackupResult> {
+    TRY(const backup::CreateBackupOptions source, make_backup_options(settings_, state_file_, clock_, stop));
+    return backup::create_backup(source, storage, key, clock_.wall_time());  // releases the snapshot of the archive afterwards
   };
-  TRY(const backup::CreateResult created, create());
+  TRY(const backup::CreateBackupResult created, create());
   // Otherwise each retry would leave a backup, until the disk is full.
-  if (const std::string before = std::exchange(unverified_backup_, created.file.name); !before.empty())
+  if (const std::string before = std::exchange(unverified_backup_name_, created.file.name); !before.empty())
     remove_unless_verified(storage, before);
   if (const auto& history = created.manifest.archive; history && !history->error.empty())
     kBackupLog.warn("cannot read the position of the archive for a backup", {{"reason", history->error}});
   TRYV(verify_backup(settings_, created.file, key, settings_.temp_dir, clock_, {}, stop));
   TRYV(backup::mark_verified(created.file, clock_.wall_time()));
-  unverified_backup_.clear();
+  unverified_backup_name_.clear();
   const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(clock_.now() - started_at);
   kBackupLog.info("created and verified a backup", {{"file", created.file.location()},
-                                                    {"revision", created.manifest.summary.position.revision},
-                                                    {"bytes", created.bytes},
+                                                    {"revision", created.manifest.state_summary.position.revision},
+                                                    {"bytes", created.size_bytes},
                                                     {"took_ms", elapsed.count()}});
   {
     const std::lock_guard lock(mutex_);
     status_.last_duration = elapsed;
-    ++status_.successes;
+    ++status_.success_count;
   }
   return {};
 }
@@ -256,10 +256,10 @@ Result<> BackupScheduler::create_and_verify(const Storage& storage, const std::s
 void BackupScheduler::run(const std::stop_token& stop) {
   const auto cron = backup::CronSchedule::parse(settings_.backup.cron);
   if (!cron) return kBackupLog.error("scheduled backups are disabled: invalid schedule", {{"reason", cron.error()}});
-  const auto storage = open_storage(settings_, clock_, stop);
+  const auto storage = open_backup_storage(settings_, clock_, stop);
   if (!storage)
     return kBackupLog.error("scheduled backups are disabled: cannot open the storage", {{"reason", storage.error()}});
-  if (const Path key = generated_key_path(settings_); !key.empty()) {
+  if (const Path key = generated_encryption_key_path(settings_); !key.empty()) {
     kBackupLog.warn("the encryption key of the backups exists only on this machine: store a copy of it elsewhere",
                     {{"key_file", key.string()}});
   }
@@ -284,7 +284,7 @@ void BackupScheduler::run(const std::stop_token& stop) {
                        {{"reason", created.error()}, {"after_s", retry.count() / 1000}});
       {
         const std::lock_guard lock(mutex_);
-        ++status_.failures;
+        ++status_.failure_count;
       }
       // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.
       const SteadyTime retry_at = clock_.now() + retry;
@@ -294,10 +294,10 @@ void BackupScheduler::run(const std::stop_token& stop) {
     }
     retry = kMinBackupRetryDelay;
     next_supersede_at = clock_.now() + kBackupListInterval;
-    clean_up(*storage, stop);
+    run_post_backup_tasks(*storage, stop);
     since = clock_.wall_time();
-    if (const auto next = cron->next(now); next && *next <= since)
-      kBackupLog.warn("skipped a backup that was due while another was running", {{"due", format_time(*next)}});
+    if (const auto next = cron->next_run_time(now); next && *next <= since)
+      kBackupLog.warn("skipped a backup that was due while another was running", {{"due", format_timestamp(*next)}});
   }
 }
 

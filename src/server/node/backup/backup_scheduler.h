@@ -20,17 +20,17 @@ namespace cc::node {
 
 // Opens the storage in backup.storage. A folder is backups/ under data_dir unless a path is configured. Credentials
 // of an object store that are not configured are read from the environment variables of the provider's programs.
-Result<std::shared_ptr<backup::Storage>> open_storage(const Settings& settings, const Clock& clock,
+Result<std::shared_ptr<backup::Storage>> open_backup_storage(const Settings& settings, const Clock& clock,
                                                       const std::stop_token& stop = {});
 // Finds a backup by the path of a file, by its name in the storage, or by the name that `backup list` shows.
 Result<backup::FileRef> find_backup(const Settings& settings, const std::string& name, const Clock& clock,
                                  const std::stop_token& stop = {});
 // The backups in the storage of the timeline whose state is in the file `state_file`, and unreadable ones.
 Result<std::vector<backup::StoredBackup>> list_timeline_backups(const std::shared_ptr<backup::Storage>& storage,
-                                                      const std::string& key, const Path& state_file, Timestamp now);
-backup::RetentionPolicy backup_retention(const Settings& settings);
+                                                      const std::string& encryption_key, const Path& state_file, Timestamp now);
+backup::RetentionPolicy make_backup_retention_policy(const Settings& settings);
 // The age of backups by the cluster clock in that state file; 0 for every revision if the file cannot be read.
-backup::RevisionAgeFn make_backup_age_function(const Path& state_file);
+backup::RevisionAgeFn make_revision_age_function(const Path& state_file);
 
 class BackupScheduler {
  public:
@@ -49,30 +49,30 @@ class BackupScheduler {
     std::optional<Timestamp> last_restore_failure_at;             // time of the last failed trial restore
     std::uint64_t last_size_bytes = 0;                         // size of the last verified backup
     std::chrono::milliseconds last_duration{};
-    std::uint64_t successes = 0, failures = 0;
+    std::uint64_t success_count = 0, failure_count = 0;
   };
   Status status() const;
 
  private:
-  using Storage = std::shared_ptr<backup::Storage>;
+  using StoragePtr = std::shared_ptr<backup::Storage>;
   void run_refresh_loop(const std::stop_token& stop);
-  Result<> create_and_verify(const Storage& storage, const std::stop_token& stop);
-  Result<std::vector<backup::StoredBackup>> refresh_backup_list(const Storage& storage);
+  Result<> create_and_verify(const StoragePtr& storage, const std::stop_token& stop);
+  Result<std::vector<backup::StoredBackup>> refresh_backup_list(const StoragePtr& storage);
   bool should_supersede_clone();
   void trial_restore_if_due(const std::vector<backup::StoredBackup>& backups, const std::stop_token& stop);
-  void clean_up(const Storage& storage, const std::stop_token& stop);
-  void remove_unless_verified(const Storage& storage, const std::string& name);
+  void run_post_backup_tasks(const StoragePtr& storage, const std::stop_token& stop);
+  void remove_unless_verified(const StoragePtr& storage, const std::string& name);
 
   const Settings& settings_;
   const Path state_file_;
   const Clock& clock_;
-  std::string unverified_backup_;  // name of the latest backup, if its verification has failed; only for run()
+  std::string unverified_backup_name_;  // name of the latest backup, if its verification has failed; only for run()
   mutable std::mutex mutex_;
   Status status_;                                // guarded by mutex_
-  std::uint64_t applied_refresh_ = 0;             // guarded by mutex_
+  std::uint64_t applied_refresh_sequence_ = 0;             // guarded by mutex_
   std::string newer_clone_timeline_, reported_clone_timeline_;  // ids of timelines; guarded by mutex_
   Timestamp clone_restored_at_{};                         // when newer_clone_timeline_ began; guarded by mutex_
-  std::atomic<std::uint64_t> refreshes_started_ = 0;
+  std::atomic<std::uint64_t> refresh_sequence_ = 0;
   std::jthread refresh_thread_;
 };
 

@@ -17,7 +17,7 @@ namespace {
 // Backups from before a change of the key are read with the previous one.
 Result<std::vector<backup::StoredBackup>> list_with_any_key(const Settings& settings, const Clock& clock,
                                                             const std::stop_token& stop) {
-  TRY(const auto storage, open_storage(settings, clock, stop));
+  TRY(const auto storage, open_backup_storage(settings, clock, stop));
   TRY(auto backups, backup::list_backups(storage, settings.security.encryption_key, clock.wall_time()));
   const std::string& previous = settings.security.previous_encryption_key;
   if (previous.empty() || backups.empty() || backups.front().manifest) return backups;
@@ -28,9 +28,9 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
   const std::string& requested = settings.backup.restore_from;
   TRY(const auto backups, list_with_any_key(settings, clock, stop));
   TRY(backup::FileRef file, requested == "latest" ? select_latest_backup(backups) : find_backup(settings, requested, clock, stop));
-  TRY(const std::string key, find_backup_key(settings, file));
+  TRY(const std::string key, find_backup_encryption_key(settings, file));
   TRY(const backup::Manifest manifest, backup::read_manifest(file, key));
-  TRYV(check_not_restored_since(manifest, backups));
+  TRYV(check_backup_not_superseded(manifest, backups));
   kBackupLog.info("no node has data: restoring a backup", {{"backup", file.location()}});
   TRYV(prepare_restore(settings, {.backup = std::move(file), .peers_will_join = true, .stop = stop}, clock));
   return {};
@@ -40,28 +40,28 @@ Result<> restore_configured_backup(const Settings& settings, const Clock& clock,
 
 Result<backup::FileRef> select_latest_backup(const std::vector<backup::StoredBackup>& backups) {
   if (backups.empty()) return fail(errors::NoBackupToRestore{});
-  const backup::StoredBackup* const found = backup::find_latest(backups);
+  const backup::StoredBackup* const found = backup::find_latest_backup(backups);
   const backup::StoredBackup& latest = found != nullptr ? *found : backups.front();
   for (const backup::StoredBackup& stored : backups) {
     if (!stored.manifest || !latest.manifest) {
       if (stored.file.name < latest.file.name) continue;  // names begin with the time
-      return fail(errors::LatestBackupUnreadable{.file = stored.file.location(), .cause = stored.error});
+      return fail(errors::LatestBackupUnreadable{.file = stored.file.location(), .cause = stored.read_error});
     }
-    if (!backup::is_in_timeline_history(latest.manifest->summary.timeline, *stored.manifest))
+    if (!backup::is_in_timeline_history(latest.manifest->state_summary.timeline, *stored.manifest))
       return fail(errors::BackupsOfSeveralClusters{.first = latest.file.name, .second = stored.file.name});
   }
   return latest.file;
 }
 
-Result<> check_not_restored_since(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups) {
-  if (backup::find_latest(backups) == nullptr) return {};  // then `latest` is refused, and only a name can choose
+Result<> check_backup_not_superseded(const backup::Manifest& requested, const std::vector<backup::StoredBackup>& backups) {
+  if (backup::find_latest_backup(backups) == nullptr) return {};  // then `latest` is refused, and only a name can choose
   const auto later = std::ranges::find_if(backups, [&](const backup::StoredBackup& stored) {
     if (!stored.manifest) return false;
-    const state::Timeline& backup_timeline = stored.manifest->summary.timeline;
-    return !backup_timeline.id.empty() && backup_timeline.id != requested.summary.timeline.id && backup::is_in_timeline_history(backup_timeline, requested);
+    const state::Timeline& backup_timeline = stored.manifest->state_summary.timeline;
+    return !backup_timeline.id.empty() && backup_timeline.id != requested.state_summary.timeline.id && backup::is_in_timeline_history(backup_timeline, requested);
   });
   if (later == backups.end()) return {};
-  return fail(errors::RestoredSinceBackup{.backup = requested.name(), .later = later->file.name});
+  return fail(errors::RestoredSinceBackup{.backup = requested.backup_name(), .later = later->file.name});
 }
 
 Result<> prepare_bootstrap_restore(const Settings& settings, const Clock& clock, const std::stop_token& stop) {

@@ -10,9 +10,9 @@ namespace {
 // Its name is the hour at which it was made.
 backup::StoredBackup stored_backup(int hour, const state::Timeline& timeline = {.id = "original"}) {
   backup::Manifest manifest;
-  manifest.time = Timestamp(std::chrono::hours(hour));
-  manifest.summary.timeline = timeline;
-  return {.file = backup::make_local_file("/backups/" + std::to_string(hour)), .manifest = manifest};
+  manifest.created_at = Timestamp(std::chrono::hours(hour));
+  manifest.state_summary.timeline = timeline;
+  return {.file = backup::make_local_file_ref("/backups/" + std::to_string(hour)), .manifest = manifest};
 }
 
 state::Timeline restored_at(int hour, const std::string& id = "restored") {
@@ -20,7 +20,7 @@ state::Timeline restored_at(int hour, const std::string& id = "restored") {
 }
 
 backup::StoredBackup unreadable_backup(const std::string& name) {
-  return {.file = backup::make_local_file("/backups/" + name), .error = "another key"};
+  return {.file = backup::make_local_file_ref("/backups/" + name), .read_error = "another key"};
 }
 
 std::string latest_or_reason(const std::vector<backup::StoredBackup>& backups) {
@@ -52,11 +52,11 @@ TEST(FirstRestore, CountsABackupOfANodeThatWasNotStartedAsTheOneThatWasRestored)
 
 TEST(FirstRestore, RefusesABackupFromBeforeAnEarlierRestore) {
   const backup::Manifest requested = *stored_backup(2).manifest;
-  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(3)}));
-  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(3, {.id = "another"})}));
-  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(3, restored_at(1))})) << "that is a copy";
-  EXPECT_FALSE(check_not_restored_since(requested, {stored_backup(4, restored_at(3))}));
-  EXPECT_TRUE(check_not_restored_since(requested, {stored_backup(4, restored_at(3)), stored_backup(5)}))
+  EXPECT_TRUE(check_backup_not_superseded(requested, {stored_backup(3)}));
+  EXPECT_TRUE(check_backup_not_superseded(requested, {stored_backup(3, {.id = "another"})}));
+  EXPECT_TRUE(check_backup_not_superseded(requested, {stored_backup(3, restored_at(1))})) << "that is a copy";
+  EXPECT_FALSE(check_backup_not_superseded(requested, {stored_backup(4, restored_at(3))}));
+  EXPECT_TRUE(check_backup_not_superseded(requested, {stored_backup(4, restored_at(3)), stored_backup(5)}))
       << "the original has gone on after a drill, so `latest` asks for a name";
 }
 

@@ -78,33 +78,33 @@ Result<std::vector<std::string>> current_and_previous_keys(Settings settings) {
 // Adds the keys of the backup to the keyring of the later state, which may have retired them. The leader then retires
 // them again.
 Result<> merge_keyrings(const std::vector<std::string>& keys, const Path& restored, state::AccessSnapshot& access) {
-  if (access.keyring.empty()) return {};
-  const auto later = encryption::Keyring::unwrap(access.keyring, keys);
+  if (access.wrapped_keyring.empty()) return {};
+  const auto later = encryption::Keyring::unwrap(access.wrapped_keyring, keys);
   if (!later) {
     return fail(later.error().code, errors::RestoreWouldLoseKeys{});
   }
-  TRY(const std::string wrapped, state::read_file_keyring(restored));
-  if (keyring_key_ids(access.keyring).contains(keyring_key_ids(wrapped))) return {};
+  TRY(const std::string wrapped, state::read_keyring_from_file(restored));
+  if (keyring_key_ids(access.wrapped_keyring).contains(keyring_key_ids(wrapped))) return {};
   const auto earlier = encryption::Keyring::unwrap(wrapped, keys);
   if (!earlier) return fail(errors::RestoreNeedsPreviousKey{});
   std::vector<std::string> matching_keys = keys;
-  std::erase_if(matching_keys, [&](const std::string& key) { return !encryption::can_unwrap(access.keyring, key); });
+  std::erase_if(matching_keys, [&](const std::string& key) { return !encryption::can_unwrap_keyring(access.wrapped_keyring, key); });
   // Without the parts of observers, which would differ between the nodes. The leader adds them again.
-  access.keyring = later->merged_with(*earlier).with_observers({}).wrap(matching_keys);
+  access.wrapped_keyring = later->merged_with(*earlier).with_observer_grants({}).wrap(matching_keys);
   return {};
 }
 
 // The newest state of a cluster in the data folder whose position can be read.
 struct ReplacedState {
   Path file;
-  state::Position position;
+  state::AppliedPosition position;
   bool quarantined = false;  // as damaged: the node may have had newer data afterwards
 };
 std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
   for (const bool quarantined : {false, true}) {
     const Path file = (quarantined ? settings.data_dir / kQuarantineDirectory : settings.data_dir) / "state.db";
     if (!path_exists(file)) continue;
-    const auto position = state::read_file_position(file);
+    const auto position = state::read_position_from_file(file);
     if (position && !position->cluster_id.empty())
       return ReplacedState{.file = file, .position = *position, .quarantined = quarantined};
   }
@@ -115,7 +115,7 @@ std::optional<ReplacedState> find_replaced_state(const Settings& settings) {
 std::optional<state::ChangesSinceBackup> compare_replaced_data(const std::optional<ReplacedState>& replaced,
                                                          const backup::Manifest& manifest, Timestamp now) {
   if (!replaced) return std::nullopt;
-  auto changes = state::compute_changes_since_backup(replaced->file, manifest.summary.position, now);
+  auto changes = state::compute_changes_since_backup(replaced->file, manifest.state_summary.position, now);
   if (!changes) return std::nullopt;
   return *std::move(changes);
 }
@@ -128,7 +128,7 @@ bool is_restored_as_single_node(const Settings& settings) {
 // Without a matching key the node could not start. `keys`: those of the node; the first is empty if the node will
 // generate it. Returns whether the keyring was dropped, and the passwords with it.
 Result<bool> check_keyring(const std::vector<std::string>& keys, const Path& state) {
-  TRY(const std::string wrapped, state::read_file_keyring(state));
+  TRY(const std::string wrapped, state::read_keyring_from_file(state));
   if (wrapped.empty() || encryption::Keyring::unwrap(wrapped, keys)) return false;
   TRY(const bool unused, state::drop_unused_keyring(state));
   if (unused) return true;
@@ -142,27 +142,27 @@ Path archive_dump_path(const Path& directory) {
 
 // Creates a log and a state in a separate folder.
 Result<RestoreResult> stage_restore(const Settings& settings, const RestoreRequest& request, const Path& directory, const Clock& clock,
-                       const backup::ProgressCallback& progress) {
+                       const backup::ProgressCallback& on_progress) {
   using LaterChanges = state::RestoreOptions::LaterChanges;
   TRYV(make_directories(directory, 0700));
-  TRY(const std::string key, find_backup_key(settings, request.backup));
+  TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
   TRY(const auto keys, current_and_previous_keys(settings));
   const Path state = directory / "state.db";
   RestoreResult out;
   const auto before = find_replaced_state(settings);
-  TRY(out.manifest, backup::extract(request.backup, key, state, progress, request.with_archive ? archive_dump_path(directory) : Path()));
+  TRY(out.manifest, backup::extract_backup(request.backup, key, state, on_progress, request.restore_archive ? archive_dump_path(directory) : Path()));
   state::RestoreOptions options{.later_changes = request.later_changes,
-                                .changes = request.changes,
-                                .backup_name = out.manifest.name(),
-                                .backup_time = out.manifest.time,
-                                .replaced_position = before ? before->position : state::Position()};
+                                .known_changes = request.changes_since_backup,
+                                .backup_name = out.manifest.backup_name(),
+                                .backup_time = out.manifest.created_at,
+                                .replaced_position = before ? before->position : state::AppliedPosition()};
   if (request.later_changes == LaterChanges::unknown && is_restored_as_single_node(settings)) {
     if (auto changes = compare_replaced_data(before, out.manifest, clock.wall_time())) {
       options.later_changes = LaterChanges::partially_known;  // the last changes of a killed node may be only in its log
-      options.changes = *std::move(changes);
+      options.known_changes = *std::move(changes);
     }
   }
-  TRYV(merge_keyrings(keys, state, options.changes.access));
+  TRYV(merge_keyrings(keys, state, options.known_changes.access_snapshot));
   TRY(out.position, state::restore_state(state, options));
   TRY(out.passwords_dropped, check_keyring(keys, state));
   TRY(auto peers, parse_peers(settings.raft.peers, settings.raft.node_id));
@@ -172,7 +172,7 @@ Result<RestoreResult> stage_restore(const Settings& settings, const RestoreReque
                                              .node_id = settings.raft.node_id,
                                              .address = settings.raft.address,
                                              .peers = std::move(peers),
-                                             .join = settings.raft.join,
+                                             .join_existing = settings.raft.join,
                                              .restore_from_backup = request.peers_will_join,
                                              .stop = request.stop},
                                             state, {.term = index, .index = index}));
@@ -195,7 +195,7 @@ Result<std::string> load_encryption_key(Settings settings) {
   return settings.security.encryption_key;
 }
 
-Result<std::string> find_backup_key(const Settings& settings, const backup::FileRef& backup) {
+Result<std::string> find_backup_encryption_key(const Settings& settings, const backup::FileRef& backup) {
   TRY(const auto keys, current_and_previous_keys(settings));
   if (keys.size() == 1) return keys.front();
   for (const std::string& key : keys) {
@@ -205,74 +205,74 @@ Result<std::string> find_backup_key(const Settings& settings, const backup::File
   return keys.front();
 }
 
-Path generated_key_path(const Settings& settings) {
-  const bool is_configured = settings.origins.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
+Path generated_encryption_key_path(const Settings& settings) {
+  const bool is_configured = settings.origin_by_setting.at("security.encryption_key") != "default" || !settings.raft.secret.empty();
   return is_configured || settings.is_production() ? Path() : settings.data_dir / "secrets" / "encryption_key";
 }
 
-Result<backup::CreateResult> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
-                                const backup::ProgressCallback& progress) {
+Result<backup::CreateBackupResult> create_backup(const Settings& settings, const Path& destination, bool encrypt, const Clock& clock,
+                                const backup::ProgressCallback& on_progress) {
   TRY(const Path state, find_state_file(settings));
-  TRY(const backup::CreateOptions source, make_backup_source(settings, state, clock));
+  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
   TRY(const std::string key, select_backup_key(settings, encrypt));
-  return backup::create(source, destination, key, clock.wall_time(), progress);
+  return backup::create_backup(source, destination, key, clock.wall_time(), on_progress);
 }
 
-Result<backup::CreateResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
-                                           const backup::ProgressCallback& progress, const backup::ProgressCallback& upload_progress) {
+Result<backup::CreateBackupResult> create_backup_in_storage(const Settings& settings, bool encrypt, const Clock& clock,
+                                           const backup::ProgressCallback& on_progress, const backup::ProgressCallback& on_upload_progress) {
   TRY(const Path state, find_state_file(settings));
-  TRY(const backup::CreateOptions source, make_backup_source(settings, state, clock));
+  TRY(const backup::CreateBackupOptions source, make_backup_options(settings, state, clock));
   TRY(const std::string key, select_backup_key(settings, encrypt));
-  TRY(const auto storage, open_storage(settings, clock));
-  return backup::create(source, storage, key, clock.wall_time(), progress, upload_progress);
+  TRY(const auto storage, open_backup_storage(settings, clock));
+  return backup::create_backup(source, storage, key, clock.wall_time(), on_progress, on_upload_progress);
 }
 
 Result<state::ChangesSinceBackup> read_changes_since_backup(const Settings& settings, const backup::FileRef& backup,
                                                  const Clock& clock) {
   TRY(const Path state, find_state_file(settings));
-  TRY(const std::string key, find_backup_key(settings, backup));
+  TRY(const std::string key, find_backup_encryption_key(settings, backup));
   TRY(const backup::Manifest manifest, backup::read_manifest(backup, key));
-  return state::compute_changes_since_backup(state, manifest.summary.position, clock.wall_time());
+  return state::compute_changes_since_backup(state, manifest.state_summary.position, clock.wall_time());
 }
 
-RestoreCarryOver plan_carry_over(const Settings& settings, const RestoreRequest& request, const backup::Manifest& manifest) {
+RestoreCarryOverPlan plan_restore_carry_over(const Settings& settings, const RestoreRequest& request, const backup::Manifest& manifest) {
   using LaterChanges = state::RestoreOptions::LaterChanges;
-  using Coverage = RestoreCarryOver::Coverage;
-  if (request.later_changes == LaterChanges::known) return {.revocations = Coverage::all, .has_used_revisions = true};
+  using Coverage = RestoreCarryOverPlan::Coverage;
+  if (request.later_changes == LaterChanges::known) return {.revocation_coverage = Coverage::all, .includes_used_revisions = true};
   const auto replaced = find_replaced_state(settings);
-  RestoreCarryOver carry_over{.revocations = Coverage::none, .has_used_revisions = replaced && !replaced->quarantined};
+  RestoreCarryOverPlan carry_over{.revocation_coverage = Coverage::none, .includes_used_revisions = replaced && !replaced->quarantined};
   // With none, data that are newer than the backup are refused.
   if ((request.later_changes == LaterChanges::none || is_restored_as_single_node(settings)) &&
       compare_replaced_data(replaced, manifest, Timestamp{}))
-    carry_over.revocations = replaced->quarantined ? Coverage::until_corruption : Coverage::all;
+    carry_over.revocation_coverage = replaced->quarantined ? Coverage::until_corruption : Coverage::all;
   return carry_over;
 }
 
 Result<RestoreResult> restore_data(const Settings& settings, const RestoreRequest& request, const Clock& clock,
-                              const backup::ProgressCallback& progress) {
+                              const backup::ProgressCallback& on_progress) {
   TRYV(check_directory_owner(settings.data_dir));
   TRY(const DataDirectory directory, DataDirectory::open(settings.data_dir));
   TRYV(resolve_pending_restore(directory));
-  if (has_data(directory.path()) && !request.replace) {
+  if (has_data(directory.path()) && !request.replace_existing) {
     return fail(errors::RestoreOverExistingData{.folder = directory.path().string()});
   }
-  TRY(RestoreResult restored, prepare_restore(settings, request, clock, progress));
+  TRY(RestoreResult restored, prepare_restore(settings, request, clock, on_progress));
   TRY(restored.old_data_dir, commit_restore(settings, directory));
   return restored;
 }
 
 Result<RestoreResult> prepare_restore(const Settings& settings, const RestoreRequest& request, const Clock& clock,
-                                 const backup::ProgressCallback& progress) {
+                                 const backup::ProgressCallback& on_progress) {
   const Path staging_dir = settings.data_dir / "restoring";
   const auto build_all = [&]() -> Result<RestoreResult> {
-    if (request.with_archive) {
-      TRY(const std::string key, find_backup_key(settings, request.backup));
+    if (request.restore_archive) {
+      TRY(const std::string key, find_backup_encryption_key(settings, request.backup));
       TRY(const backup::Manifest manifest, backup::read_manifest(request.backup, key));
-      TRYV(check_history_restore(settings, manifest, request.replace, clock));
+      TRYV(check_can_restore_history(settings, manifest, request.replace_existing, clock));
     }
-    TRY(RestoreResult result, stage_restore(settings, request, staging_dir, clock, progress));
-    if (!request.with_archive) return result;
-    TRY(result.history, restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir), request.replace, clock));
+    TRY(RestoreResult result, stage_restore(settings, request, staging_dir, clock, on_progress));
+    if (!request.restore_archive) return result;
+    TRY(result.history, restore_history_dump(settings, result.manifest, archive_dump_path(staging_dir), request.replace_existing, clock));
     TRYV(remove_tree(archive_dump_path(staging_dir)));
     return result;
   };

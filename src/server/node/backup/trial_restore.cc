@@ -87,7 +87,7 @@ Result<> run_trial_node(const Settings& settings, const backup::Manifest& manife
   TRY(DataDirectory directory, DataDirectory::open(settings.data_dir));
   TRY(const auto node, Node::start(settings, std::move(directory), clock, waiter.callbacks(), stop));
   TRY(const Revision revision, waiter.wait(stop));
-  if (revision < manifest.summary.position.revision) return fail(errors::TrialNodeWrongRevision{.revision = revision});
+  if (revision < manifest.state_summary.position.revision) return fail(errors::TrialNodeWrongRevision{.revision = revision});
   TRYV(check_node_ready(node->port()));
   node->stop();
   return {};
@@ -95,8 +95,8 @@ Result<> run_trial_node(const Settings& settings, const backup::Manifest& manife
 
 }  // namespace
 
-Result<> trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir, const Clock& clock,
-                       const backup::ProgressCallback& progress, const std::stop_token& stop) {
+Result<> run_trial_restore(const Settings& settings, const backup::FileRef& backup, const Path& scratch_dir, const Clock& clock,
+                       const backup::ProgressCallback& on_progress, const std::stop_token& stop) {
   TRY(const backup::ScratchDirectory work_dir, backup::ScratchDirectory::create(scratch_dir));
   TRY(const Settings trial_settings, make_trial_settings(settings, work_dir.path() / "node"));
   kBackupLog.info("trial restore of a backup started", {{"file", backup.location()}});
@@ -104,7 +104,7 @@ Result<> trial_restore(const Settings& settings, const backup::FileRef& backup, 
     return fail(std::move(error).with_context(errors::TrialNodeOfBackup{.backup = backup.location()}));
   };
   const RestoreRequest request{.backup = backup, .later_changes = state::RestoreOptions::LaterChanges::none, .stop = stop};
-  auto restored = restore_data(trial_settings, request, clock, progress);
+  auto restored = restore_data(trial_settings, request, clock, on_progress);
   if (!restored) return trial_error(std::move(restored).error());
   if (auto result = run_trial_node(trial_settings, restored->manifest, clock, stop); !result)
     return trial_error(std::move(result).error());

@@ -43,7 +43,7 @@ Result<> check_access_keys(const AccessKeyMonitorDependencies& dependencies, con
   TRY(const std::vector<state::AccessKeyTimes> keys, dependencies.queries.list_access_key_times(now));
   TRYV(store_key_usage(dependencies, keys, stop));
   for (const state::AccessKeyTimes& key : keys) {
-    if (key.expiry_warned || !expires_soon(key.created_at, key.expires_at, now)) continue;
+    if (key.expiry_warning_sent || !is_expiring_soon(key.created_at, key.expires_at, now)) continue;
     log::Command command = make_system_command(dependencies.clock.wall_time());
     command.mutable_warn_key_expiry()->set_id(key.id);
     TRYV(propose_key_command(dependencies, command, stop));

@@ -12,8 +12,8 @@ namespace {
 class AccessKeyMonitorTest : public testing::Test {
  protected:
   AccessKeyMonitorTest() {
-    propose(commands_.initialize());
-    log::Command command = commands_.make();
+    propose(commands_.initialize_cluster());
+    log::Command command = commands_.make_command();
     command.set_time_ms(clock_.wall_time().time_since_epoch().count());
     auto& operation = *command.mutable_create_access_key();
     operation.set_id("ck_1");
@@ -36,13 +36,13 @@ class AccessKeyMonitorTest : public testing::Test {
         check_access_keys({.log = *log_, .queries = queries_, .clock = clock_, .query_last_used = query_last_used}, {}));
     ASSERT_TRUE(log_->flush());
   }
-  Timestamp stored_use() { return queries_.get_access_key_last_uses({"ck_1"}).value().at(0); }
+  Timestamp stored_use() { return queries_.get_access_key_last_used_times({"ck_1"}).value().at(0); }
   std::vector<AuditRecord> warnings() { return queries_.list_audit_records({.action = "key.expiring"}, {}).value().items; }
 
   TempDirectory directory_;
   ManualClock clock_;
   state::CommandFactory commands_;
-  Counters counters_;
+  NodeStats counters_;
   EventNotifier commit_notifier_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   StateMachine state_machine_{*state_, counters_, commit_notifier_, identity::AuthPolicy{}};
@@ -52,16 +52,16 @@ class AccessKeyMonitorTest : public testing::Test {
 };
 
 TEST_F(AccessKeyMonitorTest, StoresTheFirstUseAndThenOneAnHour) {
-  const auto before = queries_.checksum().value();
+  const auto before = queries_.compute_checksum().value();
   check_after(std::chrono::minutes(1), false);
-  EXPECT_EQ(queries_.checksum().value().applied_index, before.applied_index);
+  EXPECT_EQ(queries_.compute_checksum().value().applied_index, before.applied_index);
   check_after(std::chrono::minutes(1), true);
   const Timestamp first = clock_.wall_time();
   check_after(std::chrono::minutes(59), true);
   EXPECT_EQ(stored_use(), first);
   check_after(std::chrono::minutes(1), true);
   EXPECT_EQ(stored_use(), clock_.wall_time());
-  EXPECT_EQ(queries_.checksum().value().revision, before.revision);
+  EXPECT_EQ(queries_.compute_checksum().value().revision, before.revision);
 }
 
 TEST_F(AccessKeyMonitorTest, WarnsOnceOfAnExpiry) {
@@ -70,7 +70,7 @@ TEST_F(AccessKeyMonitorTest, WarnsOnceOfAnExpiry) {
   check_after(std::chrono::days(1), false);
   check_after(std::chrono::days(1), false);
   ASSERT_THAT(warnings(), testing::SizeIs(1));
-  EXPECT_THAT(warnings().front().after, testing::HasSubstr("shop-web"));
+  EXPECT_THAT(warnings().front().after_json, testing::HasSubstr("shop-web"));
 }
 
 }  // namespace

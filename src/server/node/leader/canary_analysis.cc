@@ -45,7 +45,7 @@ std::string instance_names(const std::vector<const Instance*>& instances) {
   constexpr std::size_t kListed = 3, kMaxName = 64;
   std::string text;
   for (const Instance* const instance : instances | std::views::take(kListed))
-    text += (text.empty() ? "" : ", ") + escape_unprintable(instance->member_name(), kMaxName);
+    text += (text.empty() ? "" : ", ") + escape_unprintable(instance->name_or_ip(), kMaxName);
   return instances.size() > kListed ? fmt::format("{} and {} more", text, instances.size() - kListed) : text;
 }
 
@@ -55,8 +55,8 @@ bool has_name(const std::vector<std::string>& names, const std::string& name) {
 
 // The time between its restarts, if it was in a loop of them at `time`.
 std::optional<Span> restart_period(const Instance& instance, Timestamp time) {
-  const auto end = std::ranges::lower_bound(instance.restarts, time + kJitter / 10);
-  if (end - instance.restarts.begin() < 2) return std::nullopt;
+  const auto end = std::ranges::lower_bound(instance.restart_times, time + kJitter / 10);
+  if (end - instance.restart_times.begin() < 2) return std::nullopt;
   const Span period = end[-1] - end[-2];
   if (period >= kLoop || time - end[-1] >= 2 * period + kJitter) return std::nullopt;
   return period;
@@ -91,7 +91,7 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
   for (const Instance& instance : instances) {
     // Several applications on one machine can read a shared config with the same credential.
     const std::pair<std::string, std::string> track_id(
-        instance.member_name(), subject_.is_shared ? instance.owner + '\n' + instance.identity.application : instance.owner);
+        instance.name_or_ip(), subject_.is_shared ? instance.principal_name + '\n' + instance.identity.application : instance.principal_name);
     auto at = tracks_.find(track_id);
     if (at == tracks_.end()) at = tracks_.emplace(track_id, make_track(instance)).first;
     Track& track = at->second;
@@ -100,7 +100,7 @@ void CanaryAnalysis::observe(std::span<const Instance> instances, const Round& r
     if (has_got_it) track.loop = restart_period(instance, instance.received_at);
     if (instance.content_id == subject_.content_id && (has_got_it || !track.exposed) && !track.is_lost)
       track.exposed = std::max(instance.received_at, track.started);
-    if (instance.first_seen_revision >= subject_.since_revision) first_newcomer_.try_emplace(instance.owner, instance.first_seen_at);
+    if (instance.first_seen_revision >= subject_.since_revision) first_newcomer_.try_emplace(instance.principal_name, instance.first_seen_at);
     listed.emplace_back(&track, &instance);
   }
   update_shares();  // before the ends: an instance can get the content and end between two rounds
@@ -126,7 +126,7 @@ CanaryAnalysis::Track CanaryAnalysis::make_track(const Instance& instance) const
   track.is_witness = instance.first_seen_revision < subject_.since_revision && !track.is_lost;
   track.loop = restart_period(instance, instance.content_id == subject_.content_id ? instance.received_at : round_.now);
   track.started = instance.first_seen_at;
-  for (const Timestamp restart : instance.restarts) {
+  for (const Timestamp restart : instance.restart_times) {
     if (restart < *started_at_) track.started = restart;
   }
   return track;
@@ -140,7 +140,7 @@ void CanaryAnalysis::update_track(Track& track, const Instance& instance) const 
   if (track.is_lost && is_back) {
     track.is_lost = false;
     track.is_witness = track.is_witness || instance.first_seen_revision < subject_.since_revision;
-    const bool has_gone_on = instance.last_cold_read_at < track.alive + kJitter && track.started < track.alive + kJitter;
+    const bool has_gone_on = instance.last_unconditional_read_at < track.alive + kJitter && track.started < track.alive + kJitter;
     const bool has_ended = !track.ends.empty() && track.ends.back().at + kJitter > track.alive;
     if (has_gone_on && has_ended && track.ends.back().is_exposed) {
       track.exposed = track.ends.back().at - track.ends.back().lifetime;  // it was busy, or cut off
@@ -148,13 +148,13 @@ void CanaryAnalysis::update_track(Track& track, const Instance& instance) const 
     } else if (has_gone_on && has_ended) {
       track.ends.back().expires_at = round_.now + 2 * kControlSilence;  // the exposed may need longer to return
     } else if (!has_gone_on) {
-      track.started = std::max(track.started, instance.last_cold_read_at);
+      track.started = std::max(track.started, instance.last_unconditional_read_at);
     }
   }
   // A report is only in the memory of the node that got it.
-  const bool has_applied = track.last.content_id == instance.content_id && track.last.reported_state == ReportedState::applied;
+  const bool has_applied = track.last.content_id == instance.content_id && track.last.reported_state == ReportedApplyState::applied;
   track.last = instance;
-  if (has_applied && instance.reported_state == ReportedState::pending) track.last.reported_state = ReportedState::applied;
+  if (has_applied && instance.reported_state == ReportedApplyState::pending) track.last.reported_state = ReportedApplyState::applied;
   track.alive = std::max(track.alive, alive);
   if (!has_content(track) || track.is_lost) return;
   if (!track.exposed) track.exposed = std::max(instance.received_at, track.started);
@@ -162,7 +162,7 @@ void CanaryAnalysis::update_track(Track& track, const Instance& instance) const 
 }
 
 void CanaryAnalysis::record_restarts(Track& track, const Instance& instance) const {
-  for (const Timestamp restart : instance.restarts) {
+  for (const Timestamp restart : instance.restart_times) {
     if (restart <= track.started + kJitter) continue;
     // After a loss, it is the same end.
     const bool is_usual = track.loop && restart - track.started > *track.loop / 2;
@@ -269,11 +269,11 @@ void CanaryAnalysis::update_shares() {
     const auto exposed =
         std::ranges::count_if(cohort.witnesses, [&](const Track* track) { return is_at_risk(track) && track->exposed; });
     for (const Track* const track : cohort.witnesses)
-      shares[track->last.owner] = at_risk == 0 ? 0 : static_cast<double>(exposed) / static_cast<double>(at_risk);
+      shares[track->last.principal_name] = at_risk == 0 ? 0 : static_cast<double>(exposed) / static_cast<double>(at_risk);
   }
   for (auto& [id, track] : tracks_) {
     // The largest share since it was last alive: it may be silent because it has just got the content.
-    const double share = shares[track.last.owner];
+    const double share = shares[track.last.principal_name];
     track.share = is_present(track) ? share : std::max(track.share, share);
   }
 }
@@ -286,7 +286,7 @@ void CanaryAnalysis::admit_successors() {
   bool has_lost_control = false;
   for (const auto& [id, track] : tracks_) {
     if (!track.is_witness || !track.last.is_watcher) continue;
-    if (track.last.first_seen_revision < subject_.since_revision) owners.insert(track.last.owner);
+    if (track.last.first_seen_revision < subject_.since_revision) owners.insert(track.last.principal_name);
     ++(track.is_lost ? lost : alive);
     has_lost_control = has_lost_control || (track.is_lost && !track.ends.empty() && !track.ends.back().is_exposed);
   }
@@ -295,7 +295,7 @@ void CanaryAnalysis::admit_successors() {
   const bool are_replaced = lost > 0 && (alive == 0 || (has_lost_control && lost - replaced_ >= alive));
   if (!are_evicted && !are_replaced) return;
   for (auto& [id, track] : tracks_) {
-    if (track.is_witness || track.is_lost || (!owners.empty() && !owners.contains(track.last.owner))) continue;
+    if (track.is_witness || track.is_lost || (!owners.empty() && !owners.contains(track.last.principal_name))) continue;
     track.is_witness = true;
     track.ends.clear();
     replaced_ = lost;
@@ -304,7 +304,7 @@ void CanaryAnalysis::admit_successors() {
 
 void CanaryAnalysis::dismiss_evidence() {
   for (auto& [id, track] : tracks_) {
-    track.is_dismissed = has_content(track) && track.last.reported_state == ReportedState::refused;
+    track.is_dismissed = has_content(track) && track.last.reported_state == ReportedApplyState::refused;
     track.loop = restart_period(track.last, round_.now);
     track.ends.clear();
   }
@@ -338,13 +338,13 @@ bool CanaryAnalysis::is_proven(const Cohort& cohort) const {
 std::vector<CanaryAnalysis::Cohort> CanaryAnalysis::cohorts() const {
   std::map<std::string_view, std::size_t> witnesses;  // by owner
   for (const auto& [id, track] : tracks_)
-    witnesses[track.last.owner] += track.is_witness ? 1 : 0;
+    witnesses[track.last.principal_name] += track.is_witness ? 1 : 0;
   std::map<std::pair<bool, std::string_view>, Cohort> all_cohorts;
   for (const auto& [id, track] : tracks_) {
     const Instance& instance = track.last;
-    const std::size_t count = witnesses[instance.owner];
+    const std::size_t count = witnesses[instance.principal_name];
     if (count == 0 && !instance.is_anonymous) continue;
-    Cohort& cohort = all_cohorts[{instance.is_anonymous, instance.is_anonymous || count == 1 ? std::string_view() : instance.owner}];
+    Cohort& cohort = all_cohorts[{instance.is_anonymous, instance.is_anonymous || count == 1 ? std::string_view() : instance.principal_name}];
     (track.is_witness ? cohort.witnesses : cohort.newcomers).push_back(&track);
   }
   std::vector<Cohort> out;
@@ -383,7 +383,7 @@ std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate_losses(const Coh
     } else if (!track->exposed && is_present(*track)) {
       ++controls;
     }
-    if (const auto newcomer = first_newcomer_.find(track->last.owner); newcomer != first_newcomer_.end())
+    if (const auto newcomer = first_newcomer_.find(track->last.principal_name); newcomer != first_newcomer_.end())
       first_newcomer = std::min(first_newcomer, newcomer->second);
   }
   if (finding.instances.empty()) return std::nullopt;
@@ -455,7 +455,7 @@ std::vector<const Instance*> CanaryAnalysis::find_looping(const Cohort& cohort) 
 std::optional<CanaryAnalysis::Finding> CanaryAnalysis::evaluate(const Cohort& cohort) const {
   Finding refusal{.instances = {}, .description = "refused it"};
   for (const Track* const track : cohort.witnesses) {
-    if (has_content(*track) && track->last.reported_state == ReportedState::refused && !track->is_dismissed)
+    if (has_content(*track) && track->last.reported_state == ReportedApplyState::refused && !track->is_dismissed)
       refusal.instances.push_back(&track->last);
   }
   if (!refusal.instances.empty()) return refusal;
@@ -527,17 +527,17 @@ std::optional<StepBlocker> CanaryAnalysis::find_blocker(const GrayMatcher& rule,
     return StepBlocker{.text = "a node does not answer, and its instances have not tried it", .is_long_running = true};
   // The report of one may have been lost with a node. It is repeated within a minute.
   const bool has_one_applied = std::ranges::any_of(tracks_ | std::views::values, [&](const Track& track) {
-    return counts_as_proof(track) && has_content(track) && track.last.reported_state == ReportedState::applied;
+    return counts_as_proof(track) && has_content(track) && track.last.reported_state == ReportedApplyState::applied;
   });
   bool selects_any = false, has_survivor = false;
   for (const auto& [id, track] : tracks_) {
     if (!counts_as_proof(track) || track.is_lost || has_other_gray(track)) continue;
     selects_any = selects_any || rule.matches(track.last.identity);
     if (!has_content(track) || !is_present(track) || !track.exposed) continue;
-    const ReportedState report = track.last.reported_state;
-    if (report == ReportedState::applying || (report == ReportedState::pending && !has_one_applied)) {
+    const ReportedApplyState report = track.last.reported_state;
+    if (report == ReportedApplyState::applying || (report == ReportedApplyState::pending && !has_one_applied)) {
       return StepBlocker{.text = fmt::format("{} has not reported whether it works", instance_names({&track.last})),
-                      .is_long_running = report == ReportedState::applying || round_.now - track.last.received_at < kLongGrace};
+                      .is_long_running = report == ReportedApplyState::applying || round_.now - track.last.received_at < kLongGrace};
     }
     // One that does not wait now may have just ended. One that has ended before must outlive that.
     Span needed = track.last.is_waiting ? *round_.step_duration * 3 / 4 : *round_.step_duration;
@@ -577,7 +577,7 @@ std::vector<std::string> CanaryAnalysis::select_members(const GrayMatcher& rule,
   for (const auto& [id, track] : tracks_) {
     if (!track.is_witness || (needs_waiter && !counts_as_proof(track))) continue;
     if (has_name(members, id.first)) return {};
-    if (std::ranges::any_of(track.ends, &Termination::is_exposed)) doubted.insert(track.last.owner);
+    if (std::ranges::any_of(track.ends, &Termination::is_exposed)) doubted.insert(track.last.principal_name);
     if (rule.is_in_audience(track.last.identity) && is_valid_member_name(id.first) && !has_other_gray(track) &&
         (!needs_waiter || is_present(track)))
       candidates.push_back(&track);
@@ -585,7 +585,7 @@ std::vector<std::string> CanaryAnalysis::select_members(const GrayMatcher& rule,
   // Scaling down removes the youngest instances, so the oldest is tried first. But while instances are being replaced,
   // the youngest has it behind it. After a loss, the other end is tried.
   bool takes_youngest = tried.empty() && std::ranges::any_of(tracks_ | std::views::values, [&](const Track& track) {
-                          const Timestamp last_end = track.last.restarts.empty() ? Timestamp{} : track.last.restarts.back();
+                          const Timestamp last_end = track.last.restart_times.empty() ? Timestamp{} : track.last.restart_times.back();
                           const bool is_silent = track.last.is_watcher && !is_present(track);
                           return round_.now - (is_silent ? track.alive : last_end) < kLongGrace / 2;
                         });
@@ -598,15 +598,15 @@ std::vector<std::string> CanaryAnalysis::select_members(const GrayMatcher& rule,
   }
   std::ranges::sort(candidates, {}, [&](const Track* track) {
     const Span age = round_.now - track->started;
-    return std::tuple(has_name(tried, track->last.member_name()),
-                      track->loop.has_value() || track->last.reported_state == ReportedState::refused,
-                      !doubted.contains(track->last.owner), track->last.has_concurrent_watches, !track->last.is_waiting,
-                      takes_youngest ? age : -age, std::string_view(track->last.member_name()));
+    return std::tuple(has_name(tried, track->last.name_or_ip()),
+                      track->loop.has_value() || track->last.reported_state == ReportedApplyState::refused,
+                      !doubted.contains(track->last.principal_name), track->last.has_concurrent_watches, !track->last.is_waiting,
+                      takes_youngest ? age : -age, std::string_view(track->last.name_or_ip()));
   });
   std::vector<std::string> chosen;
   for (const Track* const track : candidates) {
-    if (chosen.size() < count && !has_name(chosen, track->last.member_name()))
-      chosen.push_back(track->last.member_name());
+    if (chosen.size() < count && !has_name(chosen, track->last.name_or_ip()))
+      chosen.push_back(track->last.name_or_ip());
   }
   return chosen;
 }

@@ -147,7 +147,7 @@ class CanaryAnalysis {
   Timestamp outage_until_{};
   bool started_during_warmup_ = false;
   bool has_trusted_waiter_ = false;                              // a witness with a credential
-  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::member_name() and sender
+  std::map<std::pair<std::string, std::string>, Track> tracks_;  // by Instance::name_or_ip() and sender
   std::map<std::string, Timestamp> first_newcomer_;                   // by owner
   std::size_t replaced_ = 0;  // the witnesses that were lost when successors were last admitted
 };

@@ -24,10 +24,10 @@ class CanaryAnalysisTest : public testing::Test {
     for (int i = 0; i < count; ++i) {
       const std::string name = "shop-" + std::to_string(fleet_.size());
       const Timestamp since = has_begun_ ? now_ : now_ - std::chrono::hours(1) + seconds(fleet_.size());
-      fleet_.push_back({.address = "prod/shop/default/a.yaml",
+      fleet_.push_back({.config_address = "prod/shop/default/a.yaml",
                         .name = name,
                         .identity = make_instance_identity(name, "", ""),
-                        .owner = owner,
+                        .principal_name = owner,
                         .is_anonymous = owner == "network",
                         .access_key_application = owner.starts_with("key:") ? owner.substr(4) : "",
                         .content_id = kOld,
@@ -49,7 +49,7 @@ class CanaryAnalysisTest : public testing::Test {
     fleet_.at(i).last_alive_at = fleet_.at(i).last_disconnect_at = now_;
   }
   void restart(std::size_t i) {
-    fleet_.at(i).restarts.push_back(fleet_.at(i).last_cold_read_at = now_);
+    fleet_.at(i).restart_times.push_back(fleet_.at(i).last_unconditional_read_at = now_);
     fleet_.at(i).is_waiting = true;
   }
   // Remembers the first harm.
@@ -105,7 +105,7 @@ TEST_F(CanaryAnalysisTest, OneRefusalIsHarmHoweverManyApply) {
   add(50);
   for (std::size_t i = 0; i < 50; ++i) {
     give(i);
-    fleet_[i].reported_state = i == 7 ? ReportedState::refused : ReportedState::applied;
+    fleet_[i].reported_state = i == 7 ? ReportedApplyState::refused : ReportedApplyState::applied;
   }
   pass(seconds(1));
   ASSERT_TRUE(failure_);
@@ -119,7 +119,7 @@ TEST_F(CanaryAnalysisTest, IgnoresInstancesThatWereAddedLater) {
   add(5, "key:liar");
   for (std::size_t i = 3; i < 8; ++i) {
     give(i);
-    fleet_[i].reported_state = ReportedState::refused;
+    fleet_[i].reported_state = ReportedApplyState::refused;
   }
   pass(kStep);
   EXPECT_FALSE(failure_);
@@ -129,7 +129,7 @@ TEST_F(CanaryAnalysisTest, IgnoresInstancesThatWereAddedLater) {
 TEST_F(CanaryAnalysisTest, AnonymousCallersOnlyPauseAndAPersonCanDismissThem) {
   add(3, "network");
   give(0);
-  fleet_[0].reported_state = ReportedState::refused;
+  fleet_[0].reported_state = ReportedApplyState::refused;
   pass(seconds(1));
   ASSERT_TRUE(failure_);
   EXPECT_FALSE(failure_->is_conclusive);
@@ -144,7 +144,7 @@ TEST_F(CanaryAnalysisTest, NeedsTwoApplicationsAgainstASharedConfig) {
   add(1, "key:bank");
   for (std::size_t i = 0; i < 3; ++i) {
     give(i);
-    fleet_[i].reported_state = ReportedState::refused;
+    fleet_[i].reported_state = ReportedApplyState::refused;
     pass(seconds(1));
     EXPECT_EQ(analysis_.find_failure().value().is_conclusive, i == 2);
   }
@@ -159,7 +159,7 @@ TEST_F(CanaryAnalysisTest, AUserIsNoSecondApplication) {
     add(1, is_shared ? "key:shop" : "bob");
     for (std::size_t i = 0; i < 2; ++i) {
       give(i);
-      fleet_[i].reported_state = ReportedState::refused;
+      fleet_[i].reported_state = ReportedApplyState::refused;
     }
     pass(seconds(1));
     EXPECT_EQ(analysis_.find_failure().value().is_conclusive, !is_shared);
@@ -388,7 +388,7 @@ TEST_F(CanaryAnalysisTest, NobodyIsLostInAnOutageOfTheLoadBalancer) {
   EXPECT_EQ(analysis_.member_state("shop-0", now_), CanaryAnalysis::MemberState::healthy);
   for (std::size_t i = 10; i-- > 0; pass(milliseconds(500))) {
     fleet_[i].is_waiting = true;
-    fleet_[i].last_cold_read_at = now_;
+    fleet_[i].last_unconditional_read_at = now_;
   }
   pass(std::chrono::minutes(2));
   EXPECT_FALSE(failure_);
@@ -397,10 +397,10 @@ TEST_F(CanaryAnalysisTest, NobodyIsLostInAnOutageOfTheLoadBalancer) {
 TEST_F(CanaryAnalysisTest, RemembersAReportThatTheNodesHaveLost) {
   add(3);
   give(0);
-  fleet_[0].reported_state = ReportedState::pending;
+  fleet_[0].reported_state = ReportedApplyState::pending;
   pass(kStep);
   EXPECT_TRUE(analysis_.find_blocker(make_rule({"shop-0"}), false));
-  for (const ReportedState report : {ReportedState::applied, ReportedState::pending}) {
+  for (const ReportedApplyState report : {ReportedApplyState::applied, ReportedApplyState::pending}) {
     fleet_[0].reported_state = report;
     pass(seconds(1));
     EXPECT_FALSE(analysis_.find_blocker(make_rule({"shop-0"}), false));

@@ -24,15 +24,15 @@ Result<> propose_cluster_version(std::uint64_t version, consensus::Log& log, con
 
 }  // namespace
 
-void upgrade_cluster_version(consensus::Log& log, const Clock& clock, const std::function<std::string()>& cluster_id,
+void upgrade_cluster_version(consensus::Log& log, const Clock& clock, const std::function<std::string()>& get_cluster_id,
                    const std::stop_token& stop) {
   while (!stop.stop_requested()) {
     const consensus::Status status = log.status();
-    if (status.versions.active >= status.versions.supported) return;
-    if (const std::uint64_t next = status.max_common_version; next > status.versions.active && !cluster_id().empty()) {
+    if (status.command_versions.active >= status.command_versions.supported) return;
+    if (const std::uint64_t next = status.max_common_command_version; next > status.command_versions.active && !get_cluster_id().empty()) {
       if (const auto raised = propose_cluster_version(next, log, clock, stop); raised) {
         kLog.info("all nodes support newer commands: raised the command version of the cluster",
-                  {{"version", next}, {"before", status.versions.active}});
+                  {{"version", next}, {"before", status.command_versions.active}});
       } else if (!stop.stop_requested()) {
         kLog.warn("cannot raise the command version of the cluster; retrying", {{"reason", raised.error()}});
       }

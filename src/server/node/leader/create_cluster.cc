@@ -49,7 +49,7 @@ Result<GeneratedPassword> load_or_generate_password(const Path& data_dir) {
 
 // A file is read as `login --password-file` reads it.
 Result<std::string> load_admin_password(const InitialAdminPassword& configured) {
-  std::string password = configured.text;
+  std::string password = configured.value;
   if (!configured.file.empty()) {
     TRY(password, read_file(configured.file));
     if (password.ends_with('\n')) password.pop_back();
@@ -73,8 +73,8 @@ Result<> propose_initialization(const CreateClusterOptions& options, const Gener
   log::Command command = make_system_command(options.clock.wall_time());
   auto& operation = *command.mutable_initialize_cluster();
   operation.set_cluster_id(credentials.cluster_id);
-  operation.set_version(static_cast<std::uint32_t>(options.log.status().max_common_version));
-  const encryption::Keyring keyring = encryption::Keyring::create();
+  operation.set_version(static_cast<std::uint32_t>(options.log.status().max_common_command_version));
+  const encryption::Keyring keyring = encryption::Keyring::generate();
   operation.set_keyring(keyring.wrap(options.encryption_keys));
   add_environment(operation, "dev", "green");
   add_environment(operation, "staging", "orange");
@@ -109,23 +109,23 @@ Result<> create_cluster(const CreateClusterOptions& options, const std::stop_tok
   LogFuture<void> barrier;
   options.log.read_barrier(kLogTimeout, barrier.callback());
   TRYV(barrier.get(stop));
-  if (!options.cluster_id().empty()) return {};
+  if (!options.get_cluster_id().empty()) return {};
 
   GeneratedPassword credentials;
-  if (const InitialAdminPassword& configured = options.admin_password; configured.text.empty() && configured.file.empty()) {
+  if (const InitialAdminPassword& configured = options.admin_password; configured.value.empty() && configured.file.empty()) {
     TRY(credentials, load_or_generate_password(options.data_dir));
   } else {
     remove_admin_password(options.data_dir);  // left by an interrupted first start
     auto password = load_admin_password(configured);
     if (!password) {
-      const char* const variable = configured.file.empty() ? InitialAdminPassword::kVariable : InitialAdminPassword::kFileVariable;
+      const char* const variable = configured.file.empty() ? InitialAdminPassword::kEnvVariable : InitialAdminPassword::kFileEnvVariable;
       return fail(Code::invalid_argument, std::move(password).error().with_context(variable));
     }
     credentials = {.cluster_id = random_id(), .password = *std::move(password)};
   }
   auto result = propose_initialization(options, credentials, stop);
   // Another node may have created the cluster while the password was stored.
-  if (const std::string id = options.cluster_id(); !id.empty()) remove_stale_admin_password(options.data_dir, id);
+  if (const std::string id = options.get_cluster_id(); !id.empty()) remove_stale_admin_password(options.data_dir, id);
   return result;
 }
 

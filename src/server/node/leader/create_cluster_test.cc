@@ -25,8 +25,8 @@ class CreateClusterTest : public testing::Test {
     return create_cluster({.log = *log_,
                            .data_dir = data_,
                            .clock = clock_,
-                           .admin_password = {.text = configured_password},
-                           .cluster_id = [this] { return cluster_id(); },
+                           .admin_password = {.value = configured_password},
+                           .get_cluster_id = [this] { return cluster_id(); },
                            .encryption_keys = keys_},
                           stop);
   }
@@ -36,7 +36,7 @@ class CreateClusterTest : public testing::Test {
   const Path data_ = directory_.path() / "data";
   const std::vector<std::string> keys_{"an encryption key that is long enough for tests"};
   ManualClock clock_;
-  Counters counters_;
+  NodeStats counters_;
   EventNotifier commit_notifier_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   StateMachine state_machine_{*state_, counters_, commit_notifier_, identity::AuthPolicy{}, keys_};
@@ -57,7 +57,7 @@ TEST_F(CreateClusterTest, CreatesTheKeyringWithTheFirstCommand) {
   ASSERT_TRUE(create());
   ASSERT_NE(cluster_id(), "");
   EXPECT_EQ(state_->position().revision, 1u);
-  EXPECT_TRUE(encryption::Keyring::unwrap(state::read_file_keyring(directory_.path() / "state.db").value(), keys_));
+  EXPECT_TRUE(encryption::Keyring::unwrap(state::read_keyring_from_file(directory_.path() / "state.db").value(), keys_));
 }
 
 TEST_F(CreateClusterTest, KeepsAnExistingCluster) {
@@ -76,14 +76,14 @@ TEST_F(CreateClusterTest, DeletesThePasswordOfAClusterFromAnotherNode) {
                       .data_dir = data_,
                       .clock = clock_,
                       .admin_password = {},
-                      .cluster_id = [&]() -> std::string {
+                      .get_cluster_id = [&]() -> std::string {
                         if (std::exchange(called, true)) return cluster_id();
                         const Path elsewhere = directory_.path() / "elsewhere";
                         EXPECT_TRUE(create_cluster({.log = *log_,
                                                     .data_dir = elsewhere,
                                                     .clock = clock_,
-                                                    .admin_password = {.text = "the password of another node"},
-                                                    .cluster_id = [] { return std::string(); },
+                                                    .admin_password = {.value = "the password of another node"},
+                                                    .get_cluster_id = [] { return std::string(); },
                                                     .encryption_keys = keys_},
                                                    {}));
                         return "";  // not applied on this node yet
@@ -119,7 +119,7 @@ TEST_F(CreateClusterTest, RetriesWithTheSameClusterAndPassword) {
                                      .data_dir = data_,
                                      .clock = clock_,
                                      .admin_password = {},
-                                     .cluster_id =
+                                     .get_cluster_id =
                                          [&] {
                                            stop.request_stop();
                                            return std::string();

@@ -36,7 +36,7 @@ void GrayFleet::observe(std::span<const GrayRelease> group, const Dependencies& 
         is_known ? std::move(known->second.analysis)
                  : CanaryAnalysis({.content_id = release.content_id,
                                    .since_revision = release.content_revision,
-                                   .is_shared = split_address(release.address).application == dependencies.shared_application});
+                                   .is_shared = split_config_address(release.address).application == dependencies.shared_application});
     CanaryAnalysis::Round round{.now = clock.wall_time(), .gray_contents = dependencies.gray_contents.at(release.address)};
     if (has_steps) round.step_duration = common_.steps.interval;
     if (has_steps && !common_.paused) round.observation_window = CanaryAnalysis::Duration::max();

@@ -255,7 +255,7 @@ void GrayStepper::take_step(const GrayRelease& release, RolloutState& rollout, c
 Result<> GrayStepper::propose_step(const GrayRelease& release, const StepOptions& options) {
   log::Command command;
   log::StepGrayRelease& operation = *command.mutable_step_gray_release();
-  service::to_proto(ConfigAddress::from_parts(split_address(release.address)), *operation.mutable_address());
+  service::to_proto(ConfigAddress::from_parts(split_config_address(release.address)), *operation.mutable_address());
   operation.set_name(release.name);
   operation.set_revision(release.revision);
   operation.set_hold(options.hold);
@@ -270,7 +270,7 @@ Result<> GrayStepper::propose_step(const GrayRelease& release, const StepOptions
 Result<> GrayStepper::propose_end(const GrayRelease& release, bool promote, const std::string& reason, Revision schemas) {
   log::Command command;
   log::EndGrayRelease& operation = *command.mutable_end_gray_release();
-  service::to_proto(ConfigAddress::from_parts(split_address(release.address)), *operation.mutable_address());
+  service::to_proto(ConfigAddress::from_parts(split_config_address(release.address)), *operation.mutable_address());
   operation.set_name(release.name);
   operation.mutable_expected()->set_revision(release.revision);
   operation.set_promote(promote);

@@ -23,7 +23,7 @@ using testing::IsEmpty;
 class GrayStepperTest : public testing::Test {
  protected:
   GrayStepperTest() {
-    propose(commands_.initialize());
+    propose(commands_.initialize_cluster());
     propose(commands_.publish(state::kAddress, "a: 1\n"));
   }
 
@@ -35,7 +35,7 @@ class GrayStepperTest : public testing::Test {
     ASSERT_EQ(outcome.code(), 0) << outcome.reason();
   }
   void start(GraySteps steps, const std::string& key = state::kAddress) {
-    log::Command command = commands_.make();
+    log::Command command = commands_.make_command();
     log::PutGrayRelease& operation = *command.mutable_put_gray_release();
     state::set_address(*operation.mutable_address(), key);
     operation.set_name("canary");
@@ -52,7 +52,7 @@ class GrayStepperTest : public testing::Test {
   }
   // Starts a freeze time of one day.
   void freeze() {
-    log::Command command = commands_.make();
+    log::Command command = commands_.make_command();
     log::PutEnvironment& operation = *command.mutable_put_environment();
     operation.set_name("prod");
     log::Freeze& freeze = *operation.mutable_freezes()->add_items();
@@ -75,12 +75,12 @@ class GrayStepperTest : public testing::Test {
     const auto all = queries_.list_gray_releases(key, false, {}).value();
     return all.empty() ? std::nullopt : std::optional(all.front());
   }
-  std::uint64_t log_entries() { return queries_.checksum().value().applied_index; }
+  std::uint64_t log_entries() { return queries_.compute_checksum().value().applied_index; }
 
   TempDirectory directory_;
   ManualClock clock_;
   state::CommandFactory commands_;
-  Counters counters_;
+  NodeStats counters_;
   EventNotifier commit_notifier_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   StateMachine state_machine_{*state_, counters_, commit_notifier_, identity::AuthPolicy{}};
@@ -119,7 +119,7 @@ TEST_F(GrayStepperTest, GoesByTimeAndSaysSoIfNoInstanceCanBeWatched) {
   start({.promote = true});
   run();
   EXPECT_FALSE(canary());
-  EXPECT_THAT(queries_.list_audit_records({.action = "gray.promote"}, {}).value().items.at(0).after, HasSubstr("not watched"));
+  EXPECT_THAT(queries_.list_audit_records({.action = "gray.promote"}, {}).value().items.at(0).after_json, HasSubstr("not watched"));
 }
 
 TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
@@ -134,7 +134,7 @@ TEST_F(GrayStepperTest, PublishesAtOnceOnlyIfItIsCertainThatThereIsNoInstance) {
 }
 
 TEST_F(GrayStepperTest, KeepsTheStepsIfAllInstancesAreLost) {
-  fleet_.instances = {{.address = state::kAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
+  fleet_.instances = {{.config_address = state::kAddress, .name = "cut-off", .is_watcher = true, .state = InstanceState::lost}};
   start(GraySteps::defaults());
   run();
   EXPECT_TRUE(canary());
@@ -151,7 +151,7 @@ TEST_F(GrayStepperTest, TakesNoStepWhileTheListOfInstancesIsCutOff) {
 }
 
 TEST_F(GrayStepperTest, PausesIfAMemberNeverReports) {
-  fleet_.instances = {{.address = state::kAddress, .name = "shop-1", .identity = make_instance_identity("shop-1", "", ""), .owner = "key:1"}};
+  fleet_.instances = {{.config_address = state::kAddress, .name = "shop-1", .identity = make_instance_identity("shop-1", "", ""), .principal_name = "key:1"}};
   Instance& instance = fleet_.instances.front();
   instance.is_watcher = instance.is_waiting = true;
   start(GraySteps::defaults());
@@ -159,7 +159,7 @@ TEST_F(GrayStepperTest, PausesIfAMemberNeverReports) {
   ASSERT_THAT(canary()->rule.members, testing::ElementsAre("shop-1"));
   instance.content_id = canary()->content_id;
   instance.received_at = clock_.wall_time();
-  instance.reported_state = ReportedState::pending;
+  instance.reported_state = ReportedApplyState::pending;
   run(minutes(1));
   run(seconds(10));
   EXPECT_EQ(canary()->problem, "waiting: shop-1 has not reported whether it works");
@@ -184,7 +184,7 @@ TEST_F(GrayStepperTest, WaitsDuringAFreezeWithoutFillingTheLog) {
   freeze();
   run();
   EXPECT_THAT(canary()->problem, HasReason("environment_frozen"));
-  EXPECT_THAT(queries_.list_audit_records({.action = "gray.wait"}, {}).value().items.at(0).after, HasReason("environment_frozen"));
+  EXPECT_THAT(queries_.list_audit_records({.action = "gray.wait"}, {}).value().items.at(0).after_json, HasReason("environment_frozen"));
   const std::uint64_t before = log_entries();
   for (int round = 0; round < 10; ++round)
     run(seconds(10));
@@ -290,7 +290,7 @@ TEST_F(GrayStepperTest, IsNotDelayedByAnotherGuardThatDoesNotRespond) {
 
 TEST_F(GrayStepperTest, AsksOnceForAllConfigsOfAChangeRequest) {
   propose(commands_.publish(state::kOtherAddress, "a: 1\n"));
-  log::Command open = commands_.make(), publish = commands_.make();
+  log::Command open = commands_.make_command(), publish = commands_.make_command();
   log::PublishChangeRequest& operation = *publish.mutable_publish_change_request();
   for (const char* const key : {state::kAddress, state::kOtherAddress}) {
     log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
@@ -298,7 +298,7 @@ TEST_F(GrayStepperTest, AsksOnceForAllConfigsOfAChangeRequest) {
     item.set_format("yaml");
     item.set_content("a: 2\n");
     item.set_md5(md5_hex("a: 2\n"));
-    state::CommandFactory::add(*operation.mutable_configs(), key, "a: 2\n");
+    state::CommandFactory::add_config(*operation.mutable_configs(), key, "a: 2\n");
   }
   propose(open);
   operation.set_number(1);

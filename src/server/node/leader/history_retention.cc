@@ -46,42 +46,42 @@ log::Command make_purge_command(const state::Queries::PurgeCandidates& expired, 
   command.set_actor("system");
   log::PurgeHistory& operation = *command.mutable_purge_history();
   operation.set_archive_enabled(archived.enabled);
-  operation.set_archived_release(archived.release_id);
-  operation.set_archived_audit(archived.audit_id);
+  operation.set_archived_release(archived.last_release_id);
+  operation.set_archived_audit(archived.last_audit_id);
   for (const std::uint64_t id : expired.release_ids)
     operation.add_releases(id);
   for (const std::uint64_t id : expired.tombstone_ids)
     operation.add_tombstones(id);
-  for (const std::uint64_t number : expired.change_requests)
+  for (const std::uint64_t number : expired.change_request_numbers)
     operation.add_change_requests(number);
   operation.set_max_audit_id(expired.max_audit_id);
-  for (const std::string& token : expired.tokens)
+  for (const std::string& token : expired.revoked_token_ids)
     operation.add_tokens(token);
-  for (const std::string& key : expired.access_keys)
+  for (const std::string& key : expired.access_key_ids)
     operation.add_access_keys(key);
   return command;
 }
 
 // Returns whether there is more to delete. `cursor`: the key at which it continues with the configs.
-Result<bool> purge_batch(const RetentionJobOptions& options, ElapsedTimeTracker& elapsed, std::string& cursor, const std::stop_token& stop) {
+Result<bool> purge_batch(const HistoryRetentionOptions& options, ElapsedTimeTracker& elapsed, std::string& cursor, const std::stop_token& stop) {
   const Timestamp now = options.clock.wall_time();
   TRY(auto expired, options.queries.find_purge_candidates(options.policy, now, kPurgeBatchSize, cursor));
   cursor = expired.next_address;
   state::ArchiveProgress archived{.enabled = options.archive != nullptr};
   if (archived.enabled) {
     const auto position = options.archive->position();
-    archived.release_id = position ? position->release_id : expired.archived.release_id;
-    archived.audit_id = position ? position->audit_id : expired.archived.audit_id;
+    archived.last_release_id = position ? position->release_id : expired.archive_progress.last_release_id;
+    archived.last_audit_id = position ? position->audit_id : expired.archive_progress.last_audit_id;
     // The database may have been lost after everything was archived. Then the node writes the archive again.
     const state::FeedPosition archive_position = position.value_or(state::FeedPosition{});
     for (auto* const ids : {&expired.release_ids, &expired.tombstone_ids})
       std::erase_if(*ids, [&](std::uint64_t id) { return id > archive_position.release_id; });
     expired.max_audit_id = std::min(expired.max_audit_id, archive_position.audit_id);
   }
-  const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() && expired.change_requests.empty() &&
-                       expired.max_audit_id == 0 && expired.tokens.empty() && expired.access_keys.empty();
-  const auto clock_update = elapsed.pending_update(expired.elapsed);
-  if (is_empty && archived == expired.archived && !clock_update) return false;
+  const bool is_empty = expired.release_ids.empty() && expired.tombstone_ids.empty() && expired.change_request_numbers.empty() &&
+                       expired.max_audit_id == 0 && expired.revoked_token_ids.empty() && expired.access_key_ids.empty();
+  const auto clock_update = elapsed.pending_update(expired.cluster_elapsed);
+  if (is_empty && archived == expired.archive_progress && !clock_update) return false;
 
   log::Command command = make_purge_command(expired, archived, now);
   command.mutable_purge_history()->set_outcome_ttl_ms(static_cast<std::uint64_t>(options.policy.history_ttl.count()));
@@ -95,7 +95,7 @@ Result<bool> purge_batch(const RetentionJobOptions& options, ElapsedTimeTracker&
 
 }  // namespace
 
-void run_history_retention(const RetentionJobOptions& options, const std::stop_token& stop) {
+void run_history_retention(const HistoryRetentionOptions& options, const std::stop_token& stop) {
   const milliseconds max = kClusterClockInterval;
   const milliseconds min_age = std::min(options.policy.audit_ttl, options.policy.history_ttl);
   ElapsedTimeTracker elapsed(options.clock, std::clamp(min_age / 50, std::min(options.interval, max), max));

@@ -24,15 +24,15 @@
 namespace cc::node {
 namespace {
 
-Result<GuardVerdict> query_release_guard(const JobContext& context, const GrayRelease& release, const std::stop_token& stop) {
-  const encryption::KeyringPtr keyring = context.keyring();
+Result<GuardVerdict> query_release_guard(const LeaderJobContext& context, const GrayRelease& release, const std::stop_token& stop) {
+  const encryption::KeyringPtr keyring = context.get_keyring();
   TRY(const service::GuardCredentials guard, service::decrypt_guard(keyring ? *keyring : encryption::Keyring(), release.steps));
-  return GuardClient(notification_options(context.settings)).query(release, guard, stop);
+  return GuardClient(make_notification_options(context.settings)).query(release, guard, stop);
 }
 
 }  // namespace
 
-void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
+void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context) {
   jobs.add("maintain the keyring",
            [context](const std::stop_token& stop, consensus::Term) { run_keyring_job(context, stop); });
   jobs.add("store the keys of tokens",
@@ -40,7 +40,7 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
   jobs.add("name a new timeline",
            [context](const std::stop_token& stop, consensus::Term) { assign_timeline_id(context, stop); });
   jobs.add("raise the version of the cluster", [context](const std::stop_token& stop, consensus::Term) {
-    upgrade_cluster_version(context.log, context.clock, context.cluster_id, stop);
+    upgrade_cluster_version(context.log, context.clock, context.get_cluster_id, stop);
   });
   if (archive::Archive* archive = context.archive) {
     jobs.add("write the archive", [archive](const std::stop_token& stop, consensus::Term) {
@@ -48,7 +48,7 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
       archive->run_writer(stop);
     });
   }
-  if (BackupScheduler* backups = context.backups) {
+  if (BackupScheduler* backups = context.backup_scheduler) {
     jobs.add("backups", [backups, idle = context.settings.backup.priority == "idle"](const std::stop_token& stop,
                                                                                      consensus::Term) {
       if (idle) set_idle_priority();
@@ -60,7 +60,7 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                     .queries = context.queries,
                     .archive = context.archive,
                     .clock = context.clock,
-                    .policy = {.max_releases = context.settings.history.releases,
+                    .policy = {.max_releases_per_config = context.settings.history.releases,
                              .audit_ttl = context.settings.history.audit,
                              .history_ttl = context.settings.history.age,
                              .revoked_token_ttl = std::max<std::chrono::milliseconds>(context.settings.security.jwt_expiration,
@@ -82,8 +82,8 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                         .clock = context.clock,
                         .query_guard = query_guard,
                         .check_step = check_step,
-                        .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out, address); },
-                        .changed_configs = [&] { return service::query_changed_configs(context.fan_out); },
+                        .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); },
+                        .changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
                         .shared_application = context.settings.security.shared_application},
                        stop);
   });
@@ -92,13 +92,13 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                      .queries = context.queries,
                      .clock = context.clock,
                      .shared_application = context.settings.security.shared_application,
-                     .changed_configs = [&] { return service::query_changed_configs(context.fan_out); },
-                     .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out, address); }},
+                     .query_changed_configs = [&] { return service::query_changed_configs(context.fan_out_sources); },
+                     .query_fleet = [&](const std::string& address) { return service::query_fleet(context.fan_out_sources, address); }},
                     stop);
   });
   jobs.add("watch access keys", [context](const std::stop_token& stop, consensus::Term) {
     const auto query_last_used = [&](const std::vector<std::string>& ids) {
-      service::FanOut fan_out(context.fan_out, Deadline{});
+      service::FanOut fan_out(context.fan_out_sources, Deadline{});
       fan_out.skip_unreachable();
       return service::query_cluster_key_usage(fan_out, ids);
     };
@@ -112,12 +112,12 @@ void add_leader_jobs(LeaderJobs& jobs, const JobContext& context) {
                         .queries = context.queries,
                         .clock = context.clock,
                         .interval = context.settings.ldap.check_interval,
-                        .failing = context.counters.ldap_check_failing},
+                        .failing = context.node_stats.ldap_check_failing},
                        stop);
     });
   }
   if (context.settings.notifications.enabled) {
-    jobs.add("notifications", [sender = &context.notifications](const std::stop_token& stop, consensus::Term) {
+    jobs.add("notifications", [sender = &context.notification_dispatcher](const std::stop_token& stop, consensus::Term) {
       set_background_priority();
       sender->run(stop);
     });

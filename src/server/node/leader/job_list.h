@@ -9,8 +9,8 @@
 #include "server/ldap/client.h"
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/io_thread.h"
-#include "server/node/leader/leader_jobs.h"
-#include "server/node/monitoring/counters.h"
+#include "server/node/leader/leader_job_runner.h"
+#include "server/node/monitoring/node_stats.h"
 #include "server/node/settings/settings.h"
 #include "server/notifications/dispatcher.h"
 #include "server/redis/edge_copy.h"
@@ -22,24 +22,24 @@
 namespace cc::node {
 
 // Objects that the jobs use. They must outlive the jobs.
-struct JobContext {
+struct LeaderJobContext {
   const Settings& settings;
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
   IoThread& io_thread;                         // publishes scheduled changes, and checks steps of gray releases
-  std::function<std::string()> cluster_id;  // "" until there is a cluster; thread-safe
+  std::function<std::string()> get_cluster_id;  // "" until there is a cluster; thread-safe
   archive::Archive* archive;                // null without an archive
-  BackupScheduler* backups;                // null if scheduled backups are disabled
-  notifications::Dispatcher& notifications;
+  BackupScheduler* backup_scheduler;                // null if scheduled backups are disabled
+  notifications::Dispatcher& notification_dispatcher;
   redis::EdgeCopy* edge_copy;  // null without Redis
-  service::FanOutSources fan_out;
-  Counters& counters;
-  std::function<encryption::KeyringPtr()> keyring{};  // StateMachine::keyring()
+  service::FanOutSources fan_out_sources;
+  NodeStats& node_stats;
+  std::function<encryption::KeyringPtr()> get_keyring{};  // StateMachine::get_keyring()
   ldap::Client* ldap = nullptr;                    // null without a directory
 };
 
-// Call it before LeaderJobs::start(). Node adds the job that creates the cluster.
-void add_leader_jobs(LeaderJobs& jobs, const JobContext& context);
+// Call it before LeaderJobRunner::start(). Node adds the job that creates the cluster.
+void add_leader_jobs(LeaderJobRunner& jobs, const LeaderJobContext& context);
 
 }  // namespace cc::node

@@ -31,29 +31,29 @@ constexpr std::size_t kReencryptBatchBytes = 256u << 10;  // bytes
 
 class KeyringJob {
  public:
-  KeyringJob(const JobContext& context, const std::stop_token& stop) : context_(context), stop_(stop) {
+  KeyringJob(const LeaderJobContext& context, const std::stop_token& stop) : context_(context), stop_(stop) {
     for (const std::string& key : encryption_keys_)
       voter_public_keys_.push_back(encryption::derive_public_key(key));
   }
 
   // Costs nearly nothing while there is nothing to do.
   Result<> step() const {
-    const encryption::KeyringPtr known = context_.keyring();
-    if (known && known->size() == 1 && known->observers() == desired_observers(*known)) return {};
+    const encryption::KeyringPtr known = context_.get_keyring();
+    if (known && known->key_count() == 1 && known->observer_grants() == desired_observers(*known)) return {};
     LogFuture<void> barrier;  // waits for the commands of earlier leaders
     context_.log.read_barrier(kKeyringTimeout, barrier.callback());
     TRYV(barrier.get(stop_));
     TRY(const state::StoredKeyring stored, context_.queries.get_keyring());
     if (stored.generation == 0) return {};  // the first command of the cluster contains the keyring
-    if (stored.wrapped.empty()) return store_keyring(stored, encryption::Keyring::create(), AuditAction::encryption_begin, {});
-    TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(stored.wrapped, encryption_keys_));
-    if (const auto observers = desired_observers(keyring); observers != keyring.observers()) {
+    if (stored.wrapped_keyring.empty()) return store_keyring(stored, encryption::Keyring::generate(), AuditAction::encryption_begin, {});
+    TRY(const encryption::Keyring keyring, encryption::Keyring::unwrap(stored.wrapped_keyring, encryption_keys_));
+    if (const auto observers = desired_observers(keyring); observers != keyring.observer_grants()) {
       boost::json::object details;
       for (const encryption::ObserverGrant& observer : observers)
-        details[observer.node] = boost::json::array(observer.environments.begin(), observer.environments.end());
-      return store_keyring(stored, keyring.with_observers(observers), AuditAction::encryption_share, {{"observers", details}});
+        details[observer.node_id] = boost::json::array(observer.environments.begin(), observer.environments.end());
+      return store_keyring(stored, keyring.with_observer_grants(observers), AuditAction::encryption_share, {{"observers", details}});
     }
-    return keyring.size() > 1 ? retire_old_keys(stored, keyring) : Result<>();
+    return keyring.key_count() > 1 ? retire_old_keys(stored, keyring) : Result<>();
   }
 
  private:
@@ -61,16 +61,16 @@ class KeyringJob {
   std::vector<encryption::ObserverGrant> desired_observers(const encryption::Keyring& keyring) const {
     std::vector<encryption::ObserverGrant> observers;
     for (const consensus::Status::MemberStatus& server : context_.log.status().members) {
-      if (server.membership != consensus::Membership::observer) continue;
-      const auto known = std::ranges::find(keyring.observers(), server.id.text(), &encryption::ObserverGrant::node);
+      if (server.type != consensus::MemberType::observer) continue;
+      const auto known = std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
       const std::string key =
-          server.encryption_public_key.empty() && known != keyring.observers().end() ? known->public_key : server.encryption_public_key;
+          server.encryption_public_key.empty() && known != keyring.observer_grants().end() ? known->public_key : server.encryption_public_key;
       // A part for a previous key of the voters would outlast its retirement.
       if (key.size() != voter_public_keys_.front().size() || std::ranges::count(voter_public_keys_, key) != 0) continue;
       observers.push_back(
-          {.node = server.id.text(),
+          {.node_id = server.id.text(),
            .public_key = key,
-           .environments = observer_environments(context_.settings.raft.observer_environments, server.id)});
+           .environments = parse_observer_environments(context_.settings.raft.observer_environments, server.id)});
     }
     return observers;
   }
@@ -93,7 +93,7 @@ class KeyringJob {
       TRYV(context_.archive->for_each_encrypted_item(renew, true, stop_deadline()));
     }
     boost::json::array retired;
-    for (std::size_t i = 0; i + 1 < keyring.size(); ++i)
+    for (std::size_t i = 0; i + 1 < keyring.key_count(); ++i)
       retired.emplace_back(to_hex(keyring.key_id(i)));
     return store_keyring(stored, keyring.without_old_keys(), AuditAction::encryption_retire, {{"keys", retired}});
   }
@@ -129,8 +129,8 @@ class KeyringJob {
   Result<> store_keyring(const state::StoredKeyring& before, const encryption::Keyring& keyring, AuditAction action,
                const boost::json::object& details) const {
     std::vector<std::string> keys = encryption_keys_;
-    if (!before.wrapped.empty())
-      std::erase_if(keys, [&](const std::string& key) { return !encryption::can_unwrap(before.wrapped, key); });
+    if (!before.wrapped_keyring.empty())
+      std::erase_if(keys, [&](const std::string& key) { return !encryption::can_unwrap_keyring(before.wrapped_keyring, key); });
     log::Command command;
     log::PutKeyring& operation = *command.mutable_put_keyring();
     operation.set_wrapped_keyring(keyring.wrap(keys));
@@ -149,7 +149,7 @@ class KeyringJob {
 
   Deadline stop_deadline() const { return {context_.clock, SteadyTime::max(), stop_}; }
 
-  const JobContext& context_;
+  const LeaderJobContext& context_;
   const std::stop_token stop_;
   const std::vector<std::string> encryption_keys_ = encryption_keys(context_.settings);
   std::vector<std::string> voter_public_keys_;  // the public keys of encryption_keys_
@@ -157,7 +157,7 @@ class KeyringJob {
 
 }  // namespace
 
-void run_keyring_job(const JobContext& context, const std::stop_token& stop) {
+void run_keyring_job(const LeaderJobContext& context, const std::stop_token& stop) {
   const KeyringJob job(context, stop);
   std::string reported;
   while (!stop.stop_requested()) {
@@ -169,4 +169,4 @@ void run_keyring_job(const JobContext& context, const std::stop_token& stop) {
   }
 }
 
-}  // namespace cc::node
+}  // namespace cc::node_id

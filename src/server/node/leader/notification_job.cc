@@ -15,7 +15,7 @@ notifications::MailServer::StartTls parse_start_tls(std::string_view text) {
   return text == "never" ? StartTls::never : text == "offered" ? StartTls::opportunistic : StartTls::required;
 }
 
-void encode_delivery(log::RecordDeliveries::Delivery& to, const Delivery& from) {
+void encode_delivery(log::RecordDeliveries::Delivery& to, const NotificationDelivery& from) {
   to.set_first_id(from.first_audit_id);
   to.set_last_id(from.last_audit_id);
   to.set_changes(from.change_count);
@@ -23,8 +23,8 @@ void encode_delivery(log::RecordDeliveries::Delivery& to, const Delivery& from) 
   to.set_target(from.target);
   to.set_state(std::string(to_string(from.state)));
   to.set_time_ms(from.time.time_since_epoch().count());
-  to.set_attempts(from.attempts);
-  to.set_status(from.status);
+  to.set_attempts(from.attempt_count);
+  to.set_status(from.status_code);
   to.set_duration_ms(static_cast<std::uint64_t>(from.duration.count()));
   to.set_response(from.response);
 }
@@ -33,13 +33,13 @@ log::Command make_deliveries_command(const std::vector<notifications::Subscripti
   log::Command command = make_system_command(now);
   for (const notifications::SubscriptionProgress& item : progress) {
     auto& entry = *command.mutable_record_deliveries()->add_progress();
-    entry.set_subscription(item.subscription);
+    entry.set_subscription(item.subscription_name);
     entry.set_created_revision(item.created_revision);
     entry.set_position(item.position);
-    entry.set_attempts(item.failure.attempts);
-    entry.set_failing_since_ms(item.failure.since.time_since_epoch().count());
+    entry.set_attempts(item.failure.attempt_count);
+    entry.set_failing_since_ms(item.failure.first_failed_at.time_since_epoch().count());
     entry.set_failure(item.failure.reason);
-    for (const Delivery& delivery : item.deliveries)
+    for (const NotificationDelivery& delivery : item.deliveries)
       encode_delivery(*entry.add_deliveries(), delivery);
   }
   return command;
@@ -56,7 +56,7 @@ Result<> wait_until_caught_up(consensus::Log& log, const std::stop_token& stop) 
 
 }  // namespace
 
-notifications::Options notification_options(const Settings& settings) {
+notifications::Options make_notification_options(const Settings& settings) {
   const auto& config = settings.notifications;
   return {.enabled = config.enabled,
           .outbound = {.address_policy = notifications::parse_address_policy(config.receivers)
@@ -74,22 +74,22 @@ notifications::Options notification_options(const Settings& settings) {
           .allowed_guard_hosts = config.guard_hosts};
 }
 
-std::unique_ptr<notifications::Dispatcher> make_retrying_sender(const Settings& settings, const Path& state_file,
+std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(const Settings& settings, const Path& state_file,
                                                                     EventNotifier& commit_notifier, consensus::Log& log,
                                                                     const state::Queries& queries,
-                                                                    std::function<std::string()> cluster_id,
+                                                                    std::function<std::string()> get_cluster_id,
                                                                     const Clock& clock) {
   notifications::Dispatcher::Dependencies source{
       .state_file = state_file,
       .commit_notifier = commit_notifier,
       .catch_up = [&log](const std::stop_token& stop) { return wait_until_caught_up(log, stop); },
-      .keyring = [&queries, keys = encryption_keys(settings)]() -> Result<encryption::KeyringPtr> {
+      .get_keyring = [&queries, keys = encryption_keys(settings)]() -> Result<encryption::KeyringPtr> {
         TRY(const state::StoredKeyring encryption, queries.get_keyring());
         if (encryption.generation == 0) return nullptr;
-        TRY(auto keyring, encryption::Keyring::unwrap(encryption.wrapped, keys));
+        TRY(auto keyring, encryption::Keyring::unwrap(encryption.wrapped_keyring, keys));
         return std::make_shared<const encryption::Keyring>(std::move(keyring));
       },
-      .cluster_id = std::move(cluster_id),
+      .get_cluster_id = std::move(get_cluster_id),
       .record_progress = [&log, &clock](const std::vector<notifications::SubscriptionProgress>& progress, milliseconds timeout,
                                const std::stop_token& stop) -> Result<> {
         LogFuture<std::string> future;
@@ -101,10 +101,10 @@ std::unique_ptr<notifications::Dispatcher> make_retrying_sender(const Settings& 
       .wait_for_propagation =
           [&log](const std::stop_token& stop) {
             LogFuture<void> propagated;
-            log.when_propagated(log.delivered_index(), [on_done = propagated.callback()] { on_done({}); });
+            log.notify_when_propagated(log.delivered_index(), [on_done = propagated.callback()] { on_done({}); });
             static_cast<void>(propagated.get(stop));  // fails only after a stop, which the sender sees itself
           }};
-  return std::make_unique<notifications::Dispatcher>(notification_options(settings), std::move(source), clock);
+  return std::make_unique<notifications::Dispatcher>(make_notification_options(settings), std::move(source), clock);
 }
 
 }  // namespace cc::node

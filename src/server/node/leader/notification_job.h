@@ -15,13 +15,13 @@
 namespace cc::node {
 
 // requires: the settings are valid.
-notifications::Options notification_options(const Settings& settings);
+notifications::Options make_notification_options(const Settings& settings);
 
-// `log` and `queries` must outlive it. `cluster_id` returns "" until there is a cluster; it must be thread-safe.
-std::unique_ptr<notifications::Dispatcher> make_retrying_sender(const Settings& settings, const Path& state_file,
+// `log` and `queries` must outlive it. `get_cluster_id` returns "" until there is a cluster; it must be thread-safe.
+std::unique_ptr<notifications::Dispatcher> make_notification_dispatcher(const Settings& settings, const Path& state_file,
                                                                     EventNotifier& commit_notifier, consensus::Log& log,
                                                                     const state::Queries& queries,
-                                                                    std::function<std::string()> cluster_id,
+                                                                    std::function<std::string()> get_cluster_id,
                                                                     const Clock& clock);
 
 }  // namespace cc::node

@@ -14,7 +14,7 @@
 namespace cc::node {
 namespace {
 
-using FailureMark = state::PublishedContent::FailureMark;
+using FailureMark = state::PublishedConfigStatus::FailureVerdict;
 
 constexpr std::chrono::seconds kFailurePollInterval{1}, kMarkFailedTimeout{5};
 constexpr std::chrono::milliseconds kCheckTimeBudget{250};  // in a round
@@ -27,39 +27,39 @@ constexpr std::chrono::seconds kWatchedConfigTtl{30};
 
 void PublishWatcher::run_once() {
   const SteadyTime started_at = dependencies_.clock.now();
-  for (std::string& address : dependencies_.changed_configs()) {
-    SteadyTime& expires_at = watched_[std::move(address)].expires_at;
+  for (std::string& address : dependencies_.query_changed_configs()) {
+    SteadyTime& expires_at = watched_by_address_[std::move(address)].expires_at;
     expires_at = std::max<SteadyTime>(expires_at, started_at + kWatchedConfigTtl);
   }
-  std::erase_if(watched_, [&](const auto& entry) { return entry.second.expires_at < started_at; });
-  if (watched_.empty()) return;
+  std::erase_if(watched_by_address_, [&](const auto& entry) { return entry.second.expires_at < started_at; });
+  if (watched_by_address_.empty()) return;
   refresh_releases();
   const SteadyTime end = dependencies_.clock.now() + kCheckTimeBudget;
   for (WatchedConfig* const config : select_next_batch()) {
     if (stop_.stop_requested() || dependencies_.clock.now() > end) break;
     check_config(*config);
   }
-  for (auto& [address, config] : watched_) {
-    if (config.last_check + kMaxCachedAnalyses <= check_count_) config.analysis.reset();
+  for (auto& [address, config] : watched_by_address_) {
+    if (config.last_check_sequence + kMaxCachedAnalyses <= check_count_) config.analysis.reset();
   }
 }
 
 void PublishWatcher::refresh_releases() {
   std::vector<std::string> addresses;
-  for (auto next = watched_.upper_bound(refresh_cursor_); addresses.size() < std::min(kMaxLookupsPerRound, watched_.size()); ++next) {
-    if (next == watched_.end()) next = watched_.begin();
+  for (auto next = watched_by_address_.upper_bound(refresh_cursor_); addresses.size() < std::min(kMaxLookupsPerRound, watched_by_address_.size()); ++next) {
+    if (next == watched_by_address_.end()) next = watched_by_address_.begin();
     addresses.push_back(next->first);
   }
   refresh_cursor_ = addresses.back();
-  auto found = dependencies_.queries.get_published_contents(addresses);
+  auto found = dependencies_.queries.get_published_statuses(addresses);
   if (!found) return;  // the state is being replaced or cannot be read, which is reported elsewhere
-  for (state::PublishedContent& published : *found) {
-    WatchedConfig& config = watched_.at(published.address);
+  for (state::PublishedConfigStatus& published : *found) {
+    WatchedConfig& config = watched_by_address_.at(published.address);
     if (published.revision == config.published.revision) {
-      published.failure_mark = std::max(config.published.failure_mark, published.failure_mark);  // the own one may not be committed yet
+      published.failure_verdict = std::max(config.published.failure_verdict, published.failure_verdict);  // the own one may not be committed yet
       config.published = std::move(published);
     } else {
-      config = {.expires_at = config.expires_at, .published = std::move(published), .last_check = config.last_check};
+      config = {.expires_at = config.expires_at, .published = std::move(published), .last_check_sequence = config.last_check_sequence};
     }
   }
 }
@@ -68,20 +68,20 @@ void PublishWatcher::refresh_releases() {
 std::vector<PublishWatcher::WatchedConfig*> PublishWatcher::select_next_batch() {
   const Timestamp oldest = dependencies_.clock.wall_time() - kMaxReleaseAge;
   std::vector<std::pair<std::size_t, WatchedConfig*>> ranked;
-  for (auto& [address, config] : watched_) {
-    const state::PublishedContent& published = config.published;
+  for (auto& [address, config] : watched_by_address_) {
+    const state::PublishedConfigStatus& published = config.published;
     // Instances that return from a gray release get the published content anew, and may still suffer from the other.
     if (published.has_newer_gray) continue;
-    if (published.revision != 0 && published.time >= oldest && published.failure_mark != FailureMark::conclusive)
+    if (published.revision != 0 && published.published_at >= oldest && published.failure_verdict != FailureMark::conclusive)
       ranked.emplace_back(0, &config);
   }
   std::ranges::sort(ranked, {},
-                    [](const auto& entry) { return std::tie(entry.second->last_check, entry.second->published.address); });
+                    [](const auto& entry) { return std::tie(entry.second->last_check_sequence, entry.second->published.address); });
   std::map<Revision, std::size_t> seen;
   for (auto& [rank, config] : ranked)
     rank = seen[config->published.revision]++;
   std::ranges::sort(
-      ranked, {}, [](const auto& entry) { return std::tie(entry.first, entry.second->last_check, entry.second->published.address); });
+      ranked, {}, [](const auto& entry) { return std::tie(entry.first, entry.second->last_check_sequence, entry.second->published.address); });
   std::vector<WatchedConfig*> batch;
   for (const auto& entry : ranked | std::views::take(kMaxChecksPerRound))
     batch.push_back(entry.second);
@@ -89,12 +89,12 @@ std::vector<PublishWatcher::WatchedConfig*> PublishWatcher::select_next_batch() 
 }
 
 void PublishWatcher::check_config(WatchedConfig& config) {
-  state::PublishedContent& published = config.published;
-  config.last_check = ++check_count_;
+  state::PublishedConfigStatus& published = config.published;
+  config.last_check_sequence = ++check_count_;
   const Timestamp now = dependencies_.clock.wall_time();
   const service::FleetSnapshot fleet = dependencies_.query_fleet(published.address);
   const bool is_applying = std::ranges::any_of(fleet.instances, [&](const Instance& instance) {
-    return instance.content_id == published.content_id && instance.reported_state == ReportedState::applying;
+    return instance.content_id == published.content_id && instance.reported_state == ReportedApplyState::applying;
   });
   if (is_applying) {
     config.was_applying = true;
@@ -104,7 +104,7 @@ void PublishWatcher::check_config(WatchedConfig& config) {
     config.analysis = std::make_unique<CanaryAnalysis>(
         CanaryAnalysis::Subject{.content_id = published.content_id,
                                 .since_revision = published.content_id,
-                                .is_shared = split_address(published.address).application == dependencies_.shared_application});
+                                .is_shared = split_config_address(published.address).application == dependencies_.shared_application});
   }
   config.analysis->observe(fleet.instances,
                            {.now = now,
@@ -114,17 +114,17 @@ void PublishWatcher::check_config(WatchedConfig& config) {
 }
 
 // If the proposal fails, the next turn repeats it.
-void PublishWatcher::mark_failed(state::PublishedContent& published, const CanaryFailure& failure) {
+void PublishWatcher::mark_failed(state::PublishedConfigStatus& published, const CanaryFailure& failure) {
   const FailureMark new_mark = failure.is_conclusive ? FailureMark::conclusive : FailureMark::inconclusive;
-  if (published.failure_mark >= new_mark) return;
+  if (published.failure_verdict >= new_mark) return;
   log::Command command = make_system_command(dependencies_.clock.wall_time());
   log::RecordFailure& operation = *command.mutable_record_failure();
-  service::to_proto(ConfigAddress::from_parts(split_address(published.address)), *operation.mutable_address());
+  service::to_proto(ConfigAddress::from_parts(split_config_address(published.address)), *operation.mutable_address());
   operation.set_revision(published.revision);
   operation.set_reason(failure.summary);
   operation.set_inconclusive(!failure.is_conclusive);
   if (!propose_and_wait(dependencies_.log, command.SerializeAsString(), kMarkFailedTimeout, stop_)) return;
-  published.failure_mark = new_mark;
+  published.failure_verdict = new_mark;
   kLog.warn("instances fail with a published release",
             {{"key", published.address}, {"revision", published.revision}, {"reason", failure.summary}});
 }

@@ -27,7 +27,7 @@ struct PublishWatcherDependencies {
   const state::Queries& queries;
   const Clock& clock;
   std::string shared_application;                               // "": there is none
-  std::function<std::vector<std::string>()> changed_configs;    // service::query_changed_configs()
+  std::function<std::vector<std::string>()> query_changed_configs;    // service::query_changed_configs()
   std::function<service::FleetSnapshot(const std::string& address)> query_fleet;  // service::query_fleet()
 };
 
@@ -46,8 +46,8 @@ class PublishWatcher {
  private:
   struct WatchedConfig {
     SteadyTime expires_at{};
-    state::PublishedContent published{};  // revision 0: not known yet
-    std::uint64_t last_check = 0;               // the number of its last survey among all
+    state::PublishedConfigStatus published{};  // revision 0: not known yet
+    std::uint64_t last_check_sequence = 0;               // the number of its last survey among all
     bool was_applying = false;            // an instance has said so
     std::unique_ptr<CanaryAnalysis> analysis{};
   };
@@ -55,11 +55,11 @@ class PublishWatcher {
   void refresh_releases();
   std::vector<WatchedConfig*> select_next_batch();
   void check_config(WatchedConfig& config);
-  void mark_failed(state::PublishedContent& published, const CanaryFailure& failure);
+  void mark_failed(state::PublishedConfigStatus& published, const CanaryFailure& failure);
 
   const PublishWatcherDependencies& dependencies_;
   const std::stop_token& stop_;
-  std::map<std::string, WatchedConfig> watched_;  // by key
+  std::map<std::string, WatchedConfig> watched_by_address_;  // by key
   std::string refresh_cursor_;                         // the key after which refresh_releases() continues
   std::uint64_t check_count_ = 0;
 };

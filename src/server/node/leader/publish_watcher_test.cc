@@ -13,7 +13,7 @@ namespace {
 
 class PublishWatcherTest : public testing::Test {
  protected:
-  PublishWatcherTest() { propose(commands_.initialize()); }
+  PublishWatcherTest() { propose(commands_.initialize_cluster()); }
 
   Revision propose(const log::Command& command) {
     LogFuture<std::string> future;
@@ -27,7 +27,7 @@ class PublishWatcherTest : public testing::Test {
   Instance& publish(const std::string& key = state::kAddress) {
     const Revision revision = propose(commands_.publish(key, fmt::format("a: {}\n", ++published_)));
     changed_.push_back(key);
-    Instance instance{.address = key, .name = "shop-1", .owner = "key:shop", .access_key_application = "shop"};
+    Instance instance{.config_address = key, .name = "shop-1", .principal_name = "key:shop", .access_key_application = "shop"};
     instance.revision = instance.content_id = revision;
     instance.first_seen_revision = revision - 1;
     instance.received_at = instance.first_seen_at = instance.last_alive_at = clock_.wall_time();
@@ -44,12 +44,12 @@ class PublishWatcherTest : public testing::Test {
   std::optional<state::ChangeFailure> failure() {
     return queries_.list_recent_changes({}, {}).value().items.at(0).failure;
   }
-  std::uint64_t log_entries() { return queries_.checksum().value().applied_index; }
+  std::uint64_t log_entries() { return queries_.compute_checksum().value().applied_index; }
 
   TempDirectory directory_;
   ManualClock clock_;
   state::CommandFactory commands_;
-  Counters counters_;
+  NodeStats counters_;
   EventNotifier commit_notifier_;
   std::unique_ptr<state::State> state_ = state::State::open(directory_.path() / "state.db").value();
   StateMachine state_machine_{*state_, counters_, commit_notifier_, identity::AuthPolicy{}};
@@ -64,7 +64,7 @@ class PublishWatcherTest : public testing::Test {
                                   .queries = queries_,
                                   .clock = clock_,
                                   .shared_application = "application",
-                                  .changed_configs = [this] { return changed_; },
+                                  .query_changed_configs = [this] { return changed_; },
                                   .query_fleet =
                                       [this](const std::string& key) {
                                         surveyed_.push_back(key);
@@ -79,7 +79,7 @@ TEST_F(PublishWatcherTest, MarksARefusedReleaseOnceAlsoAfterAChangeOfTheLeader) 
   Instance& instance = publish();
   run();
   EXPECT_FALSE(failure());
-  instance.reported_state = ReportedState::refused;
+  instance.reported_state = ReportedApplyState::refused;
   run();
   EXPECT_EQ(failure().value().reason, "shop-1 refused it");
   EXPECT_FALSE(failure().value().inconclusive);
@@ -92,7 +92,7 @@ TEST_F(PublishWatcherTest, MarksARefusedReleaseOnceAlsoAfterAChangeOfTheLeader) 
 }
 
 TEST_F(PublishWatcherTest, SaysThatOneApplicationIsNoProofAgainstASharedConfig) {
-  publish("prod/application/default/a.yaml").reported_state = ReportedState::refused;
+  publish("prod/application/default/a.yaml").reported_state = ReportedApplyState::refused;
   run();
   EXPECT_TRUE(failure().value().inconclusive);
   const std::uint64_t entries = log_entries();
@@ -102,31 +102,31 @@ TEST_F(PublishWatcherTest, SaysThatOneApplicationIsNoProofAgainstASharedConfig) 
 
 TEST_F(PublishWatcherTest, WatchesLongerOnlyWhileAnInstanceAppliesTheContent) {
   publish(state::kOtherAddress);
-  publish().reported_state = ReportedState::applying;
+  publish().reported_state = ReportedApplyState::applying;
   run();
   changed_.clear();
   for (int minute = 0; minute < 10; ++minute)
     run(std::chrono::minutes(1));
   EXPECT_THAT(surveyed_, testing::ElementsAre(state::kAddress));
-  instances_.at(state::kAddress).reported_state = ReportedState::refused;
+  instances_.at(state::kAddress).reported_state = ReportedApplyState::refused;
   run();
   EXPECT_TRUE(failure());
 }
 
 TEST_F(PublishWatcherTest, HoldsNothingAgainstAnOldRelease) {
-  publish().reported_state = ReportedState::refused;
+  publish().reported_state = ReportedApplyState::refused;
   run(PublishWatcher::kMaxReleaseAge + std::chrono::minutes(1));
   EXPECT_FALSE(failure());
 }
 
 TEST_F(PublishWatcherTest, DoesNotBlameTheReleaseForAGrayReleaseAfterIt) {
-  publish().reported_state = ReportedState::refused;
-  log::Command command = commands_.make();
+  publish().reported_state = ReportedApplyState::refused;
+  log::Command command = commands_.make_command();
   log::PutGrayRelease& operation = *command.mutable_put_gray_release();
   state::set_address(*operation.mutable_address(), state::kAddress);
   operation.set_name("canary");
   log::PublishConfigs contents;
-  *operation.mutable_content() = state::CommandFactory::add(contents, state::kAddress, "a: bad\n");
+  *operation.mutable_content() = state::CommandFactory::add_config(contents, state::kAddress, "a: bad\n");
   propose(command);
   run();
   EXPECT_THAT(surveyed_, testing::IsEmpty());
@@ -134,10 +134,10 @@ TEST_F(PublishWatcherTest, DoesNotBlameTheReleaseForAGrayReleaseAfterIt) {
 
 TEST_F(PublishWatcherTest, TakesTurnsWithTheConfigsOfAnImportAndStillWatchesASinglePublish) {
   constexpr std::size_t kRounds = 20, kImported = kRounds * (PublishWatcher::kMaxChecksPerRound - 1);
-  log::Command command = commands_.make();
+  log::Command command = commands_.make_command();
   for (std::size_t i = 0; i < kImported; ++i) {
     changed_.push_back(fmt::format("prod/imported/default/{}.yaml", i));
-    state::CommandFactory::add(*command.mutable_publish_configs(), changed_.back(), "a: 1\n");
+    state::CommandFactory::add_config(*command.mutable_publish_configs(), changed_.back(), "a: 1\n");
   }
   propose(command);
   publish();

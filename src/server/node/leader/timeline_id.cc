@@ -8,11 +8,11 @@
 
 namespace cc::node {
 
-void assign_timeline_id(const JobContext& context, const std::stop_token& stop) {
+void assign_timeline_id(const LeaderJobContext& context, const std::stop_token& stop) {
   constexpr std::chrono::seconds kTimeout{10};
   for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
-    if (context.cluster_id().empty()) continue;
-    const auto timeline = state::read_file_timeline(context.settings.state_file());
+    if (context.get_cluster_id().empty()) continue;
+    const auto timeline = state::read_timeline_from_file(context.settings.state_file());
     if (!timeline) continue;
     if (!timeline->id.empty()) return;
     // Any command names it. This one changes nothing else, and has a random part.

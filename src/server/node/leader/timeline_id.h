@@ -8,6 +8,6 @@
 namespace cc::node {
 
 // Returns when the timeline has an id, or a stop is requested.
-void assign_timeline_id(const JobContext& context, const std::stop_token& stop);
+void assign_timeline_id(const LeaderJobContext& context, const std::stop_token& stop);
 
 }  // namespace cc::node

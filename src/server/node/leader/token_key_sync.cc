@@ -11,7 +11,7 @@
 namespace cc::node {
 namespace {
 
-Result<> replace_token_keys(const JobContext& context, const std::stop_token& stop) {
+Result<> replace_token_keys(const LeaderJobContext& context, const std::stop_token& stop) {
   constexpr std::chrono::seconds kTimeout{10};
   LogFuture<void> barrier;  // the commands of earlier leaders
   context.log.read_barrier(kTimeout, barrier.callback());
@@ -26,9 +26,9 @@ Result<> replace_token_keys(const JobContext& context, const std::stop_token& st
 
 }  // namespace
 
-void sync_token_keys(const JobContext& context, const std::stop_token& stop) {
+void sync_token_keys(const LeaderJobContext& context, const std::stop_token& stop) {
   for (Backoff backoff; !stop.stop_requested(); backoff.wait(stop)) {
-    if (!context.cluster_id().empty() && replace_token_keys(context, stop)) return;
+    if (!context.get_cluster_id().empty() && replace_token_keys(context, stop)) return;
   }
 }
 

@@ -81,9 +81,9 @@ Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& s
     addresses += "\n" + *more;
   }
   for (const std::string_view line : split(addresses, '\n')) {
-    if (!trim(line).empty()) rules->webhooks.emplace_back(trim(line));
+    if (!trim(line).empty()) rules->webhook_urls.emplace_back(trim(line));
   }
-  for (const std::string& url : rules->webhooks) {
+  for (const std::string& url : rules->webhook_urls) {
     if (auto usable = notifications::validate_url(kWebhookOptions, url); !usable)
       return fail(std::move(usable).error().with_context(origin + ": webhook"));
   }
@@ -93,12 +93,12 @@ Result<std::optional<monitoring::AlertRules>> load_alert_rules(const Settings& s
 AlertSender::AlertSender(monitoring::AlertRules rules, const Settings& settings, std::uint16_t port,
                    std::function<std::string()> scrape_metrics, const Clock& clock)
     : url_(node_url(settings, port)),
-      alerts_(with_runbooks(std::move(rules), url_), node_labels(format_host_and_port(settings.server.host, port))),
+      evaluator_(with_runbooks(std::move(rules), url_), node_labels(format_host_and_port(settings.server.host, port))),
       scrape_metrics_(std::move(scrape_metrics)),
       clock_(clock) {
-  if (alerts_.rules().webhooks.empty())
+  if (evaluator_.rules().webhook_urls.empty())
     kAlertingLog.warn("alerts are only written to the log: set monitoring.alert_webhooks to send them");
-  for (const std::string& url : alerts_.rules().webhooks) {
+  for (const std::string& url : evaluator_.rules().webhook_urls) {
     WebhookQueue& queue = queues_.emplace_back();
     queue.url = url;
     queue.thread = std::jthread([&queue](const std::stop_token& stop) { send_queued(queue, stop); });
@@ -119,15 +119,15 @@ void AlertSender::stop_evaluating() {
 
 void AlertSender::evaluate_rules(const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    for (const monitoring::Notification& alert :
-         alerts_.evaluate(monitoring::parse_exposition(scrape_metrics_()), clock_.now(), clock_.wall_time())) {
+    for (const monitoring::AlertNotification& alert :
+         evaluator_.evaluate(monitoring::parse_exposition(scrape_metrics_()), clock_.now(), clock_.wall_time())) {
       kAlertingLog.warn(alert.is_firing() ? "alert firing" : "alert resolved",
-                        {{"alert", alert.rule}, {"series", alert.alerts.size()}});
+                        {{"alert", alert.rule_name}, {"series", alert.alerts.size()}});
       const std::string notification = to_json(alert, url_);
       for (WebhookQueue& queue : queues_)
         enqueue(queue, notification);
     }
-    interruptible_sleep(alerts_.rules().interval, stop);
+    interruptible_sleep(evaluator_.rules().evaluation_interval, stop);
   }
 }
 

@@ -48,7 +48,7 @@ class AlertSender {
   static void send_queued(WebhookQueue& queue, const std::stop_token& stop);
 
   const std::string url_;
-  monitoring::AlertEvaluator alerts_;
+  monitoring::AlertEvaluator evaluator_;
   const std::function<std::string()> scrape_metrics_;
   const Clock& clock_;
   std::deque<WebhookQueue> queues_;

@@ -46,7 +46,7 @@ double count_open_files() {
 }
 
 // Metrics from /proc/self, with the names that Prometheus' client libraries use.
-void add_process(monitoring::Exposition& page) {
+void add_process(monitoring::ExpositionBuilder& page) {
   const double page_size = static_cast<double>(::sysconf(_SC_PAGESIZE));
   const double ticks = static_cast<double>(::sysconf(_SC_CLK_TCK));
   if (const auto statm = read_file("/proc/self/statm")) {
@@ -73,7 +73,7 @@ void add_process(monitoring::Exposition& page) {
   page.add("process_max_fds", static_cast<double>(limit.rlim_cur));
 }
 
-void add_log(monitoring::Exposition& page, const consensus::Status& status) {
+void add_log(monitoring::ExpositionBuilder& page, const consensus::Status& status) {
   using consensus::Role;
   // A log thread that hangs cannot note that another node leads now.
   const bool was_replaced = status.role == Role::leader && status.stalled && status.left_behind;
@@ -88,11 +88,11 @@ void add_log(monitoring::Exposition& page, const consensus::Status& status) {
   gauge("config_center_raft_applied_index", status.applied_index);
   gauge("config_center_raft_last_index", status.last_index);
   gauge("config_center_raft_snapshot_index", status.snapshot_index);
-  gauge("config_center_raft_elections_total", status.elections);
+  gauge("config_center_raft_elections_total", status.election_count);
   gauge("config_center_raft_snapshots_total", status.snapshots_taken);
-  gauge("config_center_proposals_total", status.proposals);
-  gauge("config_center_proposals_failed_total", status.proposals_failed);
-  gauge("config_center_proposals_pending", status.proposals_pending);
+  gauge("config_center_proposals_total", status.proposal_count);
+  gauge("config_center_proposals_failed_total", status.failed_proposal_count);
+  gauge("config_center_proposals_pending", status.pending_proposal_count);
   gauge("config_center_log_trouble", !status.error.empty());
   using Kind = consensus::PendingWork::Kind;
   for (const Kind kind : {Kind::write, Kind::apply, Kind::commit}) {
@@ -109,22 +109,22 @@ void add_log(monitoring::Exposition& page, const consensus::Status& status) {
   gauge("config_center_raft_snapshot_bytes", status.snapshot_bytes);
 }
 
-void add_cluster(monitoring::Exposition& page, const consensus::Status& status, bool stale) {
-  using consensus::Membership;
+void add_cluster(monitoring::ExpositionBuilder& page, const consensus::Status& status, bool stale) {
+  using consensus::MemberType;
   page.add("config_center_stale", stale ? 1 : 0);
   const auto clock = std::ranges::find(status.clock_skews, status.node_id, &consensus::ClockSkew::node);
   page.add("config_center_clock_ahead_seconds",
            clock == status.clock_skews.end() ? 0.0 : std::chrono::duration<double>(clock->offset).count());
   page.add("config_center_raft_leader_id", static_cast<double>(status.leader_id.number()));
   if (!status.leader_id.empty()) page.add("config_center_raft_leader", 1, {{"leader", status.leader_id.text()}});
-  for (const Membership membership : {Membership::voter, Membership::observer, Membership::joining}) {
-    const auto count = std::ranges::count(status.members, membership, &consensus::Status::MemberStatus::membership);
+  for (const MemberType membership : {MemberType::voter, MemberType::observer, MemberType::joining}) {
+    const auto count = std::ranges::count(status.members, membership, &consensus::Status::MemberStatus::type);
     page.add("config_center_raft_members", static_cast<double>(count),
              {{"membership", std::string(to_string(membership))}});
   }
   if (!service::has_member_progress(status)) return;
   const auto voters = std::ranges::count_if(status.members, [&](const auto& server) {
-    return server.membership == Membership::voter && (server.reachable || server.id == status.node_id);
+    return server.type == MemberType::voter && (server.reachable || server.id == status.node_id);
   });
   page.add("config_center_raft_voters_reachable", static_cast<double>(voters));
   for (const auto& server : status.members) {
@@ -136,12 +136,12 @@ void add_cluster(monitoring::Exposition& page, const consensus::Status& status, 
   }
 }
 
-void add_requests(monitoring::Exposition& page, const std::vector<std::unique_ptr<IoThread>>& threads) {
-  std::map<monitoring::RequestStats::Key, std::uint64_t> counts;
+void add_requests(monitoring::ExpositionBuilder& page, const std::vector<std::unique_ptr<IoThread>>& threads) {
+  std::map<monitoring::RequestStats::RouteMethodStatus, std::uint64_t> counts;
   std::map<std::string, monitoring::Histogram::Snapshot> latencies;
   monitoring::Histogram::Snapshot histogram_sample;
   for (const auto& thread : threads) {
-    thread->request_counts().merge_into(counts, latencies);
+    thread->request_stats().merge_into(counts, latencies);
     histogram_sample += thread->watch_latency().snapshot();
   }
   for (const auto& [key, count] : counts) {
@@ -154,31 +154,31 @@ void add_requests(monitoring::Exposition& page, const std::vector<std::unique_pt
   page.add("config_center_watch_delay_seconds", histogram_sample);
 }
 
-void add_response_cache(monitoring::Exposition& page, const service::ResponseCache::Stats& cache) {
+void add_response_cache(monitoring::ExpositionBuilder& page, const service::ResponseCache::Stats& cache) {
   page.add("config_center_answer_cache_hits_total", static_cast<double>(cache.hits));
   page.add("config_center_answer_cache_misses_total", static_cast<double>(cache.misses));
   page.add("config_center_answer_cache_evictions_total", static_cast<double>(cache.evictions));
-  page.add("config_center_answer_cache_bytes", static_cast<double>(cache.bytes));
+  page.add("config_center_answer_cache_bytes", static_cast<double>(cache.used_bytes));
   page.add("config_center_answer_cache_max_bytes", static_cast<double>(cache.max_bytes));
 }
 
-void add_counters(monitoring::Exposition& page, const Counters& counters) {
+void add_counters(monitoring::ExpositionBuilder& page, const NodeStats& counters) {
   page.add("config_center_commit_duration_seconds", counters.commit_latency.snapshot());
   page.add("config_center_apply_duration_seconds", counters.apply_latency.snapshot());
   page.add("config_center_log_write_duration_seconds", counters.write_latency.snapshot());
-  page.add("config_center_applied_commands_total", static_cast<double>(counters.applied_commands.load()));
+  page.add("config_center_applied_commands_total", static_cast<double>(counters.applied_command_count.load()));
 }
 
 // Each environment is exported from the start: Prometheus shows no increase for a series that begins with a value
 // above 0.
-void add_environments(monitoring::Exposition& page, const MetricsSources& sources) {
+void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources& sources) {
   std::map<std::string, std::uint64_t> reads, publishes, deletes;
-  for (const auto& thread : sources.threads)
+  for (const auto& thread : sources.io_threads)
     thread->read_counts().merge_into(reads);
   {
-    const std::lock_guard lock(sources.counters.mutex);
-    publishes = sources.counters.publishes;
-    deletes = sources.counters.deletes;
+    const std::lock_guard lock(sources.node_stats.mutex);
+    publishes = sources.node_stats.publishes_by_environment;
+    deletes = sources.node_stats.deletes_by_environment;
   }
   for (const Environment& environment : sources.queries.list_environments().value_or(std::vector<Environment>())) {
     page.add("config_center_reads_total", static_cast<double>(reads[environment.name]), {{"environment", environment.name}});
@@ -188,7 +188,7 @@ void add_environments(monitoring::Exposition& page, const MetricsSources& source
 }
 
 // `name`: the name of the projection.
-void add_projection(monitoring::Exposition& page, std::string_view name, const ProjectionStatus& status) {
+void add_projection(monitoring::ExpositionBuilder& page, std::string_view name, const ProjectionStatus& status) {
   const auto add = [&](std::string_view suffix, auto value) {
     page.add(fmt::format("config_center_{}_{}", name, suffix), static_cast<double>(value));
   };
@@ -196,13 +196,13 @@ void add_projection(monitoring::Exposition& page, std::string_view name, const P
   add("revision", status.revision);
   add("lag_revisions", status.lag_revisions);
   add("lag_seconds", std::chrono::duration<double>(status.lag).count());
-  add("batches_total", status.batches);
-  add("errors_total", status.errors);
-  add("connects_total", status.connects);
-  add("went_back_total", status.rewinds);
+  add("batches_total", status.batch_count);
+  add("errors_total", status.error_count);
+  add("connects_total", status.connect_count);
+  add("went_back_total", status.rewind_count);
 }
 
-void add_archive(monitoring::Exposition& page, const ProjectionStatus& status) {
+void add_archive(monitoring::ExpositionBuilder& page, const ProjectionStatus& status) {
   add_projection(page, "archive", status);
   const auto gauge = [&](std::string_view name, auto value) { page.add(name, static_cast<double>(value)); };
   gauge("config_center_archive_writing", status.is_writer);
@@ -215,13 +215,13 @@ double to_unix_seconds(const std::optional<Timestamp>& time) {
   return time ? std::chrono::duration<double>(time->time_since_epoch()).count() : 0.0;
 }
 
-void add_maintenance(monitoring::Exposition& page, const MaintenanceScheduler::Status& status) {
+void add_maintenance(monitoring::ExpositionBuilder& page, const MaintenanceScheduler::Status& status) {
   page.add("config_center_maintenance_last_success_timestamp_seconds", to_unix_seconds(status.last_success_at));
-  page.add("config_center_maintenance_success_total", static_cast<double>(status.successes));
-  page.add("config_center_maintenance_failures_total", static_cast<double>(status.failures));
+  page.add("config_center_maintenance_success_total", static_cast<double>(status.success_count));
+  page.add("config_center_maintenance_failures_total", static_cast<double>(status.failure_count));
 }
 
-void add_backups(monitoring::Exposition& page, const BackupScheduler::Status& status) {
+void add_backups(monitoring::ExpositionBuilder& page, const BackupScheduler::Status& status) {
   const auto add = [&](std::string_view suffix, double value) {
     page.add(fmt::format("config_center_backup_{}", suffix), value);
   };
@@ -231,19 +231,19 @@ void add_backups(monitoring::Exposition& page, const BackupScheduler::Status& st
   if (status.last_verified_at) add("last_verified_timestamp_seconds", to_unix_seconds(status.last_verified_at));
   if (status.last_restore_failure_at) add("last_restore_failure_timestamp_seconds", to_unix_seconds(status.last_restore_failure_at));
   if (status.last_size_bytes != 0) add("last_bytes", static_cast<double>(status.last_size_bytes));
-  if (status.successes != 0) add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
-  add("success_total", static_cast<double>(status.successes));
-  add("failures_total", static_cast<double>(status.failures));
+  if (status.success_count != 0) add("last_duration_seconds", std::chrono::duration<double>(status.last_duration).count());
+  add("success_total", static_cast<double>(status.success_count));
+  add("failures_total", static_cast<double>(status.failure_count));
 }
 
-void add_notifications(monitoring::Exposition& page, const notifications::Dispatcher::Stats& status) {
-  page.add("config_center_notifications_delivered_total", static_cast<double>(status.delivered));
-  page.add("config_center_notifications_refused_total", static_cast<double>(status.failed_attempts));
-  page.add("config_center_notifications_given_up_total", static_cast<double>(status.abandoned));
-  page.add("config_center_notifications_failing_receivers", static_cast<double>(status.failing_receivers));
+void add_notifications(monitoring::ExpositionBuilder& page, const notifications::Dispatcher::Stats& status) {
+  page.add("config_center_notifications_delivered_total", static_cast<double>(status.delivered_count));
+  page.add("config_center_notifications_refused_total", static_cast<double>(status.failed_attempt_count));
+  page.add("config_center_notifications_given_up_total", static_cast<double>(status.abandoned_count));
+  page.add("config_center_notifications_failing_receivers", static_cast<double>(status.failing_receiver_count));
 }
 
-void add_disk(monitoring::Exposition& page, const Path& directory) {
+void add_disk(monitoring::ExpositionBuilder& page, const Path& directory) {
   std::uint64_t state_bytes = 0;
   for (const char* name : {"state.db", "state.db-wal"}) {
     std::error_code error;
@@ -257,26 +257,26 @@ void add_disk(monitoring::Exposition& page, const Path& directory) {
   if (const auto free = free_disk_bytes(directory)) page.add("config_center_disk_free_bytes", static_cast<double>(*free));
 }
 
-void add_security(monitoring::Exposition& page, const MetricsSources& sources) {
-  auto counts = sources.audit.counts();
+void add_security(monitoring::ExpositionBuilder& page, const MetricsSources& sources) {
+  auto counts = sources.audit.stats();
   // Exported from the start: Prometheus shows no increase for a series that begins with its first failure.
   for (const std::string_view outcome : {std::string_view("done"), to_string(Code::unauthenticated)})
-    counts.logins.try_emplace(std::string(outcome));
-  for (const auto& [outcome, count] : counts.logins)
+    counts.logins_by_outcome.try_emplace(std::string(outcome));
+  for (const auto& [outcome, count] : counts.logins_by_outcome)
     page.add("config_center_logins_total", static_cast<double>(count), {{"outcome", outcome}});
-  page.add("config_center_permission_denials_total", static_cast<double>(counts.denials));
+  page.add("config_center_permission_denials_total", static_cast<double>(counts.denial_count));
   const Timestamp now = sources.clock.wall_time();
   const auto expiring =
       std::ranges::count_if(sources.queries.list_access_key_times(now).value_or(std::vector<state::AccessKeyTimes>()),
-                            [&](const state::AccessKeyTimes& key) { return expires_soon(key.created_at, key.expires_at, now); });
+                            [&](const state::AccessKeyTimes& key) { return is_expiring_soon(key.created_at, key.expires_at, now); });
   page.add("config_center_access_keys_expiring", static_cast<double>(expiring));
-  page.add("config_center_ldap_check_failing", sources.counters.ldap_check_failing ? 1 : 0);
+  page.add("config_center_ldap_check_failing", sources.node_stats.ldap_check_failing ? 1 : 0);
   const service::AuditWriter::Status audit = sources.audit.status();
-  page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog));
+  page.add("config_center_audit_backlog_records", static_cast<double>(audit.backlog_records));
   page.add("config_center_audit_blocked", audit.is_disk_failing ? 1 : 0, {{"at", "disk"}});
   page.add("config_center_audit_blocked", audit.is_log_lagging ? 1 : 0, {{"at", "cluster"}});
-  if (sources.audit_file != nullptr)
-    page.add("config_center_audit_blocked", sources.audit_file->is_failing() ? 1 : 0, {{"at", "audit_file"}});
+  if (sources.audit_file_writer != nullptr)
+    page.add("config_center_audit_blocked", sources.audit_file_writer->is_failing() ? 1 : 0, {{"at", "audit_file"}});
   const auto add_certificate = [&](std::string_view use, std::optional<Timestamp> expires) {
     if (!expires) return;
     page.add("config_center_tls_certificate_expiry_timestamp_seconds",
@@ -288,21 +288,21 @@ void add_security(monitoring::Exposition& page, const MetricsSources& sources) {
 
 // Blocks: reads file sizes.
 std::string render_metrics(const MetricsSources& sources, std::size_t watchers, const IoThread::Stats& stats) {
-  monitoring::Exposition page;
+  monitoring::ExpositionBuilder page;
   page.add("config_center_info", 1, {{"version", CC_VERSION}, {"node_id", sources.settings.raft.node_id.text()}});
   page.add("config_center_watchers", static_cast<double>(watchers));
-  page.add("config_center_configs", static_cast<double>(stats.configs));
+  page.add("config_center_configs", static_cast<double>(stats.config_count));
   page.add("config_center_config_bytes", static_cast<double>(stats.content_bytes));
-  page.add("config_center_index_lag", static_cast<double>(sources.counters.index_lag.load()));
+  page.add("config_center_index_lag", static_cast<double>(sources.node_stats.index_lag.load()));
   page.add("config_center_revision", static_cast<double>(stats.revision));
-  page.add("config_center_http_connections", static_cast<double>(sources.usage.connections.load()));
-  page.add("config_center_http_connections_max", static_cast<double>(sources.usage.max_connections));
-  page.add("config_center_http_body_bytes", static_cast<double>(sources.usage.request_memory.used_bytes.load()));
-  page.add("config_center_http_answer_bytes", static_cast<double>(sources.usage.response_memory.used_bytes.load()));
-  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.usage.response_memory.max_bytes));
+  page.add("config_center_http_connections", static_cast<double>(sources.resource_usage.connection_count.load()));
+  page.add("config_center_http_connections_max", static_cast<double>(sources.resource_usage.max_connections));
+  page.add("config_center_http_body_bytes", static_cast<double>(sources.resource_usage.request_memory.used_bytes.load()));
+  page.add("config_center_http_answer_bytes", static_cast<double>(sources.resource_usage.response_memory.used_bytes.load()));
+  page.add("config_center_http_answer_max_bytes", static_cast<double>(sources.resource_usage.response_memory.max_bytes));
   add_response_cache(page, sources.response_cache.stats());
-  add_requests(page, sources.threads);
-  add_counters(page, sources.counters);
+  add_requests(page, sources.io_threads);
+  add_counters(page, sources.node_stats);
   add_environments(page, sources);
   if (sources.archive != nullptr) add_archive(page, sources.archive->status(stats.revision));
   const consensus::Status status = sources.log.status();
@@ -312,9 +312,9 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
   page.add("config_center_disk_free_min_bytes", static_cast<double>(sources.settings.server.min_free_disk));
   add_security(page, sources);
   if (sources.edge_copy != nullptr) add_projection(page, "edge", sources.edge_copy->status());
-  if (sources.backups != nullptr) add_backups(page, sources.backups->status());
-  if (sources.maintenance != nullptr) add_maintenance(page, sources.maintenance->status());
-  if (sources.notifications != nullptr) add_notifications(page, sources.notifications->stats());
+  if (sources.backup_scheduler != nullptr) add_backups(page, sources.backup_scheduler->status());
+  if (sources.maintenance_scheduler != nullptr) add_maintenance(page, sources.maintenance_scheduler->status());
+  if (sources.notification_dispatcher != nullptr) add_notifications(page, sources.notification_dispatcher->stats());
   add_process(page);
   return page.render();
 }
@@ -322,13 +322,13 @@ std::string render_metrics(const MetricsSources& sources, std::size_t watchers, 
 Task<http::Response> scrape(MetricsSources sources) {
   std::size_t watchers = 0;
   IoThread::Stats last;
-  for (const auto& thread : sources.threads) {
-    last = co_await offload(thread->io(), [&] { return thread->stats(); });
-    watchers += last.watchers;
+  for (const auto& thread : sources.io_threads) {
+    last = co_await offload(thread->io_context(), [&] { return thread->stats(); });
+    watchers += last.watcher_count;
   }
   std::string page = co_await offload(sources.workers, [&] { return render_metrics(sources, watchers, last); });
   http::Response response(200);
-  response.header("Content-Type", "text/plain; version=0.0.4; charset=utf-8").body(std::move(page));
+  response.add_header("Content-Type", "text/plain; version=0.0.4; charset=utf-8").set_body(std::move(page));
   co_return response;
 }
 
@@ -337,9 +337,9 @@ Task<http::Response> scrape(MetricsSources sources) {
 std::string collect_metrics(const MetricsSources& sources) {
   std::size_t watchers = 0;
   IoThread::Stats last;
-  for (const auto& thread : sources.threads) {
-    last = asio::post(thread->io(), asio::use_future([&] { return thread->stats(); })).get();
-    watchers += last.watchers;
+  for (const auto& thread : sources.io_threads) {
+    last = asio::post(thread->io_context(), asio::use_future([&] { return thread->stats(); })).get();
+    watchers += last.watcher_count;
   }
   return render_metrics(sources, watchers, last);
 }

@@ -11,7 +11,7 @@
 #include "server/node/backup/backup_scheduler.h"
 #include "server/node/io_thread.h"
 #include "server/node/maintenance.h"
-#include "server/node/monitoring/counters.h"
+#include "server/node/monitoring/node_stats.h"
 #include "server/notifications/dispatcher.h"
 #include "server/service/audit/audit_writer.h"
 
@@ -24,19 +24,19 @@ struct MetricsSources {
   const Clock& clock;
   consensus::Log& log;
   const state::Queries& queries;
-  Counters& counters;
+  NodeStats& node_stats;
   const service::AuditWriter& audit;
   http::TlsContext* tls;            // null without TLS
   const archive::Archive* archive;  // null without an archive
   asio::thread_pool& workers;
-  const http::ResourceUsage& usage;
+  const http::ResourceUsage& resource_usage;
   const service::ResponseCache& response_cache;
-  const std::vector<std::unique_ptr<IoThread>>& threads;
+  const std::vector<std::unique_ptr<IoThread>>& io_threads;
   const redis::EdgeCopy* edge_copy = nullptr;      // null without Redis
-  const BackupScheduler* backups = nullptr;  // null if scheduled backups are disabled
-  const MaintenanceScheduler* maintenance = nullptr;   // null if scheduled maintenance is disabled
-  const notifications::Dispatcher* notifications = nullptr;
-  const AuditFileWriter* audit_file = nullptr;  // null without log.audit_file
+  const BackupScheduler* backup_scheduler = nullptr;  // null if scheduled backups are disabled
+  const MaintenanceScheduler* maintenance_scheduler = nullptr;   // null if scheduled maintenance is disabled
+  const notifications::Dispatcher* notification_dispatcher = nullptr;
+  const AuditFileWriter* audit_file_writer = nullptr;  // null without log.audit_file_writer
 };
 
 // Returns the page. Blocks until all I/O threads have answered. They must run, and this must not be called on one of

@@ -42,20 +42,20 @@ std::uint64_t state_bytes(const Path& directory) {
 
 Totals collect_totals(const MetricsSources& sources, std::size_t watchers) {
   Totals totals{.watchers = static_cast<double>(watchers), .memory = resident_bytes()};
-  std::map<monitoring::RequestStats::Key, std::uint64_t> counts;
+  std::map<monitoring::RequestStats::RouteMethodStatus, std::uint64_t> counts;
   std::map<std::string, monitoring::Histogram::Snapshot> latencies;
-  for (const auto& thread : sources.threads)
-    thread->request_counts().merge_into(counts, latencies);
+  for (const auto& thread : sources.io_threads)
+    thread->request_stats().merge_into(counts, latencies);
   for (const auto& [key, count] : counts) {
     totals.requests += count;
     if (std::get<unsigned>(key) >= 500) totals.errors += count;
   }
   for (const auto& [route, sample] : latencies)
     totals.latencies += sample;
-  totals.commits = sources.counters.commit_latency.snapshot();
+  totals.commits = sources.node_stats.commit_latency.snapshot();
   {
-    const std::lock_guard lock(sources.counters.mutex);
-    for (const auto& [environment, count] : sources.counters.publishes)
+    const std::lock_guard lock(sources.node_stats.mutex);
+    for (const auto& [environment, count] : sources.node_stats.publishes_by_environment)
       totals.publishes += count;
   }
   const consensus::Status log = sources.log.status();
@@ -72,9 +72,9 @@ service::RecentMetrics::Sample make_sample(const Totals& now, const Totals& befo
   };
   const std::array<double, contract::kMetricSeries.size()> values = {rate(&Totals::requests),
                                                                      rate(&Totals::errors),
-                                                                     p99_ms(now.latencies, before.latencies),
+                                                                     compute_interval_p99_ms(now.latencies, before.latencies),
                                                                      rate(&Totals::publishes),
-                                                                     p99_ms(now.commits, before.commits),
+                                                                     compute_interval_p99_ms(now.commits, before.commits),
                                                                      now.watchers,
                                                                      now.memory,
                                                                      now.disk_used,
@@ -87,13 +87,13 @@ service::RecentMetrics::Sample make_sample(const Totals& now, const Totals& befo
 
 }  // namespace
 
-double p99_ms(const monitoring::Histogram::Snapshot& current, const monitoring::Histogram::Snapshot& previous) {
+double compute_interval_p99_ms(const monitoring::Histogram::Snapshot& current, const monitoring::Histogram::Snapshot& previous) {
   constexpr double kQuantile = 0.99;
-  constexpr auto& kBounds = monitoring::Histogram::kBounds;
+  constexpr auto& kBounds = monitoring::Histogram::kBucketBoundsSeconds;
   std::array<std::uint64_t, kBounds.size() + 1> counts{};
   std::uint64_t total = 0;
   for (std::size_t i = 0; i < counts.size(); ++i)
-    total += counts.at(i) = current.buckets.at(i) - previous.buckets.at(i);
+    total += counts.at(i) = current.bucket_counts.at(i) - previous.bucket_counts.at(i);
   if (total == 0) return kNoValue;
   const double rank = kQuantile * static_cast<double>(total);
   double below = 0;
@@ -113,8 +113,8 @@ Task<> sample_metrics(MetricsSources sources, service::RecentMetrics& recent_met
   std::optional<Totals> before;
   for (SteadyTime last = clock.now();;) {
     std::size_t watchers = 0;
-    for (const auto& thread : sources.threads)
-      watchers += (co_await offload(thread->io(), [&] { return thread->stats(); })).watchers;
+    for (const auto& thread : sources.io_threads)
+      watchers += (co_await offload(thread->io_context(), [&] { return thread->stats(); })).watcher_count;
     const Totals totals = co_await offload(sources.workers, [&] { return collect_totals(sources, watchers); });
     const SteadyTime now = clock.now();
     const double seconds = std::chrono::duration<double>(before ? now - last : service::RecentMetrics::kSampleInterval).count();

@@ -24,8 +24,8 @@ std::vector<std::string> collect_allowed_hosts(const Settings& settings) {
   for (const std::string& text : {settings.server.url, settings.sso.url}) {
     if (const auto url = http::parse_server_url(text)) names.push_back(url->host);
   }
-  for (const Certificate& certificate : load_certificates(settings)) {
-    if (!certificate.setting.starts_with("server.tls")) continue;
+  for (const ConfiguredCertificate& certificate : load_certificates(settings)) {
+    if (!certificate.setting_name.starts_with("server.tls")) continue;
     for (const std::string& name : certificate.info.alt_names)
       names.push_back(name.starts_with("*.") ? name.substr(1) : name);
   }

@@ -17,7 +17,7 @@ constexpr std::size_t kMaxLookups = 5;  // maximum number of DNS lookups
 // The host names and addresses by which clients may reach a node that listens on `host`. Without localhost if it
 // listens for other machines.
 std::vector<std::string> client_facing_hosts(const std::string& host) {
-  const LocalAddresses local = local_addresses();
+  const LocalAddresses local = list_local_addresses();
   const bool is_wildcard = host == "0.0.0.0" || host == "::";
   std::vector<std::string> hosts{host, local_host_name()};
   if (is_wildcard) hosts.insert(hosts.end(), local.non_loopback.begin(), local.non_loopback.end());
@@ -43,24 +43,24 @@ bool resolves_to_any(const std::vector<std::string>& names, const std::vector<st
 
 }  // namespace
 
-std::optional<LocalizedMessage> certificate_expiry_warning(const Certificate& certificate, Timestamp now) {
+std::optional<LocalizedMessage> certificate_expiry_warning(const ConfiguredCertificate& certificate, Timestamp now) {
   constexpr std::chrono::days kRenewalWindow{14};  // the same as in the alert ConfigCenterCertificateExpiring
   const std::optional<Timestamp> from = certificate.info.not_before, until = certificate.info.not_after;
   if (from && *from > now) {
     return errors::WarningCertificateNotYetValid{
-        .setting = certificate.setting, .file = certificate.file, .time = format_time(*from), .now = format_time(now)};
+        .setting = certificate.setting_name, .file = certificate.file, .time = format_timestamp(*from), .now = format_timestamp(now)};
   }
   if (!until || *until > now + kRenewalWindow) return std::nullopt;
   if (*until <= now) {
     return errors::WarningCertificateExpired{
-        .setting = certificate.setting, .file = certificate.file, .time = format_time(*until)};
+        .setting = certificate.setting_name, .file = certificate.file, .time = format_timestamp(*until)};
   }
   return errors::WarningCertificateExpires{
-      .setting = certificate.setting, .file = certificate.file, .time = format_time(*until)};
+      .setting = certificate.setting_name, .file = certificate.file, .time = format_timestamp(*until)};
 }
 
-std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& settings, const std::vector<Certificate>& certificates) {
-  const auto certificate = std::ranges::find(certificates, kServerCertificateSetting, &Certificate::setting);
+std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& settings, const std::vector<ConfiguredCertificate>& certificates) {
+  const auto certificate = std::ranges::find(certificates, kServerCertificateSetting, &ConfiguredCertificate::setting_name);
   if (certificate == certificates.end()) return std::nullopt;
   const std::vector<std::string> hosts = client_facing_hosts(settings.server.host);
   const CertificateInfo& info = certificate->info;
@@ -72,12 +72,12 @@ std::optional<LocalizedMessage> certificate_hostname_warning(const Settings& set
       .setting = kServerCertificateSetting, .file = certificate->file, .names = names, .hosts = hosts};
 }
 
-std::vector<Certificate> load_certificates(const Settings& settings) {
-  std::vector<Certificate> certificates;
+std::vector<ConfiguredCertificate> load_certificates(const Settings& settings) {
+  std::vector<ConfiguredCertificate> certificates;
   const auto add = [&](std::string_view setting, const std::string& file, const std::string& key) {
     if (file.empty()) return;
     if (const auto loaded = http::TlsContext::load(file, key))
-      certificates.push_back({.setting = setting, .file = file, .info = (*loaded)->current_certificate()});
+      certificates.push_back({.setting_name = setting, .file = file, .info = (*loaded)->current_certificate()});
   };
   add(kServerCertificateSetting, settings.server.tls_certificate_file, settings.server.tls_key_file);
   add(kRaftCertificateSetting, settings.raft.tls_certificate_file, settings.raft.tls_key_file);

@@ -11,8 +11,8 @@ namespace {
 using testing::HasSubstr;
 using namespace std::chrono_literals;
 
-Certificate certificate_for(std::vector<std::string> names, Timestamp now) {
-  return {.setting = "server.tls.certificate_file",
+ConfiguredCertificate certificate_for(std::vector<std::string> names, Timestamp now) {
+  return {.setting_name = "server.tls.certificate_file",
           .file = "/etc/server.pem",
           .info = {.not_before = now - 1h, .not_after = now + 24h * 90, .alt_names = std::move(names)}};
 }
@@ -23,7 +23,7 @@ std::string english_warning(const std::optional<LocalizedMessage>& warning) {
 
 TEST(Certificates, ReportInvalidAndExpiringCertificates) {
   const Timestamp now = SystemClock().wall_time();
-  Certificate certificate = certificate_for({"app1"}, now);
+  ConfiguredCertificate certificate = certificate_for({"app1"}, now);
   EXPECT_EQ(english_warning(certificate_expiry_warning(certificate, now)), "");
   EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 80)), HasReason("warning_certificate_expires"));
   EXPECT_THAT(english_warning(certificate_expiry_warning(certificate, now + 24h * 91)), HasReason("warning_certificate_expired"));

@@ -24,26 +24,26 @@ constexpr std::string_view kTestVariablePrefix = "TEST_";
 
 std::vector<std::string> setting_variable_names() {
   std::vector<std::string> names;
-  for (const Setting& setting : all_settings()) {
+  for (const SettingDescriptor& setting : all_settings()) {
     for (const std::string& variable : setting.environment_variables()) {
       names.push_back(variable);
-      if (setting.secret) names.push_back(variable + "_FILE");
+      if (setting.is_secret) names.push_back(variable + "_FILE");
     }
   }
-  names.emplace_back(InitialAdminPassword::kFileVariable);
+  names.emplace_back(InitialAdminPassword::kFileEnvVariable);
   return names;
 }
 
 }  // namespace
 
-std::vector<std::string> process_environment() {
+std::vector<std::string> list_environment_variables() {
   std::vector<std::string> variables;
   for (char** entry = environ; *entry != nullptr; ++entry)
     variables.emplace_back(*entry);
   return variables;
 }
 
-bool is_service_link_variable(std::string_view variable, std::string_view value) {
+bool is_kubernetes_service_variable(std::string_view variable, std::string_view value) {
   return variable.ends_with("SERVICE_HOST") || variable.contains("SERVICE_PORT") || variable.contains("_TCP") ||
          variable.contains("_UDP") || variable.contains("_SCTP") ||
          (variable.ends_with("_PORT") &&
@@ -58,7 +58,7 @@ Result<> validate_environment_variables(const std::vector<std::string>& environm
     const std::string_view name = variable.substr(kPrefix.size());
     const std::string_view value = entry.substr(std::min(entry.size(), variable.size() + 1));
     if (std::ranges::find(kNonSettingVariables, name) != kNonSettingVariables.end() || name.starts_with(kTestVariablePrefix) ||
-        is_service_link_variable(variable, value))
+        is_kubernetes_service_variable(variable, value))
       continue;
     if (name == "SSO_GRANTS") return fail(Error(errors::SsoGrantsRemoved{}).with_context(variable));
     const std::string_view suggestion = find_closest_match(variable, {settings.begin(), settings.end()});

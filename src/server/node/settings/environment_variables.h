@@ -10,11 +10,11 @@
 namespace cc::node {
 
 // The variables of this process, each as "NAME=value".
-std::vector<std::string> process_environment();
+std::vector<std::string> list_environment_variables();
 
 // Whether Kubernetes or Docker has set this variable for a service: CONFIG_CENTER_SERVER_PORT=tcp://10.0.0.1:8848,
 // CONFIG_CENTER_SERVICE_HOST, CONFIG_CENTER_PORT_8848_TCP_ADDR and the like. It is ignored, also if it names a setting.
-bool is_service_link_variable(std::string_view variable, std::string_view value);
+bool is_kubernetes_service_variable(std::string_view variable, std::string_view value);
 
 // invalid_argument for the first variable that begins with CONFIG_CENTER_ and is not used: a mistyped setting must
 // not be ignored silently. Accepts links to services.

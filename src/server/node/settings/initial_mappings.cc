@@ -6,7 +6,7 @@
 
 namespace cc::node {
 
-std::vector<Mapping> initial_mappings(const Settings& settings) {
+std::vector<Mapping> make_initial_mappings(const Settings& settings) {
   const auto& protocols = settings.protocols;
   std::vector<Mapping> result;
   for (const auto& [kind, text] : {std::pair(MappingKind::nacos_namespace, protocols.nacos_namespaces),
@@ -19,7 +19,7 @@ std::vector<Mapping> initial_mappings(const Settings& settings) {
 
 void warn_about_ignored_mappings(const Settings& settings, const NameMappings& cluster_mappings) {
   const Mapping default_mapping{.kind = MappingKind::nacos_namespace, .name = "public", .target = "dev"};
-  for (const Mapping& mapping : initial_mappings(settings)) {
+  for (const Mapping& mapping : make_initial_mappings(settings)) {
     if (mapping == default_mapping || cluster_mappings.resolve(mapping.kind, mapping.name) == mapping.target) continue;
     kLog.warn(
         "a mapping in the settings has no effect, because the cluster exists: remove it, or use config-center app "

@@ -9,7 +9,7 @@
 namespace cc::node {
 
 // requires: the settings are valid.
-std::vector<Mapping> initial_mappings(const Settings& settings);
+std::vector<Mapping> make_initial_mappings(const Settings& settings);
 
 // Logs the mappings of the settings that the cluster does not have, except the default one: they have no effect.
 void warn_about_ignored_mappings(const Settings& settings, const NameMappings& cluster_mappings);

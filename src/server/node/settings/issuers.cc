@@ -92,12 +92,12 @@ Result<> complete_issuer(IssuerSettings& issuer) {
 
 }  // namespace
 
-Result<std::vector<IssuerSettings>> parse_issuers(std::string_view text) {
+Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value) {
   std::vector<IssuerSettings> issuers;
-  text = trim(text);
-  if (text.empty()) return issuers;
-  const std::string list = text.starts_with('[') ? std::string(text) : fmt::format("[{}]", text);
-  TRYV(check_format(Format::yaml, list));  // refuses input for which yaml-cpp does not terminate
+  setting_value = trim(setting_value);
+  if (setting_value.empty()) return issuers;
+  const std::string list = setting_value.starts_with('[') ? std::string(setting_value) : fmt::format("[{}]", setting_value);
+  TRYV(validate_syntax(Format::yaml, list));  // refuses input for which yaml-cpp does not terminate
   try {
     const YAML::Node items = YAML::Load(list);
     if (!items.IsSequence() || items.size() > kMaxIssuers) return fail(errors::IssuerListInvalid{});
@@ -113,8 +113,8 @@ Result<std::vector<IssuerSettings>> parse_issuers(std::string_view text) {
   return issuers;
 }
 
-Result<std::vector<IssuerSettings>> load_issuers(std::string_view text) {
-  TRY(std::vector<IssuerSettings> issuers, parse_issuers(text));
+Result<std::vector<IssuerSettings>> load_issuers(std::string_view setting_value) {
+  TRY(std::vector<IssuerSettings> issuers, parse_issuers(setting_value));
   for (IssuerSettings& issuer : issuers) {
     if (auto completed = complete_issuer(issuer); !completed) {
       return fail(Code::invalid_argument,

@@ -24,10 +24,10 @@ struct IssuerSettings {
 
 // A YAML list, with or without its brackets: "kubernetes, {name: ci, issuer: 'https://gitlab.example.com'}". Reads no
 // files.
-Result<std::vector<IssuerSettings>> parse_issuers(std::string_view text);
+Result<std::vector<IssuerSettings>> parse_issuers(std::string_view setting_value);
 
 // parse_issuers(), with the cluster in which this node runs. Also checks that the files can be read.
-Result<std::vector<IssuerSettings>> load_issuers(std::string_view text);
+Result<std::vector<IssuerSettings>> load_issuers(std::string_view setting_value);
 
 // From the files of the pod's service account, and the address of the API server. The discovery document is not used:
 // it often names an address that pods cannot reach.

@@ -9,7 +9,7 @@
 
 namespace cc::node {
 
-Result<std::optional<ldap::Options>> ldap_options(const Settings& settings) {
+Result<std::optional<ldap::Options>> make_ldap_options(const Settings& settings) {
   const auto& config = settings.ldap;
   TRY(auto servers, ldap::parse_servers(config.servers));
   if (servers.empty() || (settings.is_observer() && config.bind_password.empty())) return std::nullopt;

@@ -11,6 +11,6 @@ namespace cc::node {
 
 // Nothing without ldap.servers, and for an observer without the password: it forwards logins. invalid_argument if a
 // required setting or the file of CA certificates is missing.
-Result<std::optional<ldap::Options>> ldap_options(const Settings& settings);
+Result<std::optional<ldap::Options>> make_ldap_options(const Settings& settings);
 
 }  // namespace cc::node

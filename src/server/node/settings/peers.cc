@@ -14,9 +14,9 @@
 
 namespace cc::node {
 
-Result<> validate_host_port(std::string_view text) {
-  TRY(const HostAndPort address, parse_host_and_port(text));
-  if (address.port == 0) return fail(errors::RaftAddressNeedsPort{.text = text});
+Result<> validate_host_port(std::string_view host_port) {
+  TRY(const HostAndPort address, parse_host_and_port(host_port));
+  if (address.port == 0) return fail(errors::RaftAddressNeedsPort{.text = host_port});
   return {};
 }
 
@@ -51,8 +51,8 @@ bool matches_node_pattern(std::string_view patterns, const NodeId& node) {
   });
 }
 
-Result<> validate_observer_environments(std::string_view text) {
-  for (const std::string_view part : split(text, ';')) {
+Result<> validate_observer_environments(std::string_view setting_value) {
+  for (const std::string_view part : split(setting_value, ';')) {
     if (trim(part).empty()) continue;
     const auto sides = split(part, '=');
     if (sides.size() != 2 || trim(sides[0]).empty())
@@ -63,9 +63,9 @@ Result<> validate_observer_environments(std::string_view text) {
   return {};
 }
 
-std::vector<std::string> observer_environments(std::string_view text, const NodeId& node) {
+std::vector<std::string> parse_observer_environments(std::string_view setting_value, const NodeId& node) {
   std::set<std::string> found;
-  for (const std::string_view part : split(text, ';')) {
+  for (const std::string_view part : split(setting_value, ';')) {
     const auto sides = split(part, '=');
     if (sides.size() != 2 || !matches_node_pattern(sides[0], node)) continue;
     for (const std::string_view environment : split(sides[1], ','))

@@ -48,7 +48,7 @@ mode_t world_permissions(const Path& file) {
 std::vector<SecretFile> list_secret_files(const Settings& settings) {
   std::vector<SecretFile> files = settings.secret_files;
   const auto add = [&](std::string_view setting, const std::string& file) {
-    if (!file.empty()) files.push_back({.setting = std::string(setting), .file = file});
+    if (!file.empty()) files.push_back({.setting_name = std::string(setting), .file = file});
   };
   add("server.tls.key_file", settings.server.tls_key_file);
   add("raft.tls.key_file", settings.raft.tls_key_file);
@@ -57,7 +57,7 @@ std::vector<SecretFile> list_secret_files(const Settings& settings) {
 }
 
 Error world_readable_error(const SecretFile& secret) {
-  return errors::SecretFileReadableByAll{.setting = secret.setting, .file = secret.file.string()};
+  return errors::SecretFileReadableByAll{.setting = secret.setting_name, .file = secret.file.string()};
 }
 
 }  // namespace
@@ -66,14 +66,14 @@ Result<> check_secret_file_permissions(const Settings& settings) {
   for (const SecretFile& secret_file : list_secret_files(settings)) {
     const mode_t mode = world_permissions(secret_file.file);
     if ((mode & S_IWOTH) != 0) {
-      return fail(errors::SecretFileWritableByAll{.setting = secret_file.setting, .file = secret_file.file.string()});
+      return fail(errors::SecretFileWritableByAll{.setting = secret_file.setting_name, .file = secret_file.file.string()});
     }
     if ((mode & S_IROTH) != 0 && settings.is_production()) return fail(world_readable_error(secret_file));
   }
   return {};
 }
 
-std::vector<Error> secret_file_warnings(const Settings& settings) {
+std::vector<Error> collect_secret_file_warnings(const Settings& settings) {
   std::vector<Error> warnings;
   std::optional<Path> reported;  // reports a settings file only once
   for (const SecretFile& secret_file : list_secret_files(settings)) {

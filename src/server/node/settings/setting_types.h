@@ -22,13 +22,13 @@
 namespace cc::node {
 
 // Parses and formats a value of each type.
-Result<> parse_value(std::string& out, std::string_view text);
-Result<> parse_value(Path& out, std::string_view text);
-Result<> parse_value(NodeId& out, std::string_view text);
-Result<> parse_value(bool& out, std::string_view text);
-Result<> parse_value(std::chrono::milliseconds& out, std::string_view text);
+Result<> parse_setting_value(std::string& out, std::string_view text);
+Result<> parse_setting_value(Path& out, std::string_view text);
+Result<> parse_setting_value(NodeId& out, std::string_view text);
+Result<> parse_setting_value(bool& out, std::string_view text);
+Result<> parse_setting_value(std::chrono::milliseconds& out, std::string_view text);
 template <std::unsigned_integral T>
-Result<> parse_value(T& out, std::string_view text) {
+Result<> parse_setting_value(T& out, std::string_view text) {
   TRY(const std::uint64_t value, parse_uint(text, errors::SettingValue{}));
   if (value > std::numeric_limits<T>::max()) {
     return fail(errors::SettingTooLarge{.value = value, .limit = std::numeric_limits<T>::max()});
@@ -37,62 +37,62 @@ Result<> parse_value(T& out, std::string_view text) {
   return {};
 }
 
-std::string format_value(const std::string& value);
-std::string format_value(const Path& value);
-std::string format_value(const NodeId& value);
-std::string format_value(bool value);
-std::string format_value(std::chrono::milliseconds value);
+std::string format_setting_value(const std::string& value);
+std::string format_setting_value(const Path& value);
+std::string format_setting_value(const NodeId& value);
+std::string format_setting_value(bool value);
+std::string format_setting_value(std::chrono::milliseconds value);
 template <std::unsigned_integral T>
-std::string format_value(T value) {
+std::string format_setting_value(T value) {
   return std::to_string(value);
 }
 
 // A size in bytes, formatted with the largest unit that divides it.
-Result<> parse_byte_size(std::uint64_t& out, std::string_view text);
-std::string format_byte_size(std::uint64_t value);
+Result<> parse_size_setting(std::uint64_t& out, std::string_view text);
+std::string format_size_setting(std::uint64_t value);
 
 template <class Accessor>
-Setting make_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
+SettingDescriptor make_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
   return {.name = name,
           .default_value = default_value,
           .description = description,
-          .set = [accessor](Settings& s, std::string_view text) { return parse_value(accessor(s), text); },
-          .get = [accessor](const Settings& s) { return format_value(accessor(const_cast<Settings&>(s))); }};
+          .set = [accessor](Settings& s, std::string_view text) { return parse_setting_value(accessor(s), text); },
+          .get = [accessor](const Settings& s) { return format_setting_value(accessor(const_cast<Settings&>(s))); }};
 }
 
 template <class Accessor>
-Setting size_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
+SettingDescriptor size_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor) {
   return {.name = name,
           .default_value = default_value,
           .description = description,
-          .set = [accessor](Settings& s, std::string_view text) { return parse_byte_size(accessor(s), text); },
-          .get = [accessor](const Settings& s) { return format_byte_size(accessor(const_cast<Settings&>(s))); }};
+          .set = [accessor](Settings& s, std::string_view text) { return parse_size_setting(accessor(s), text); },
+          .get = [accessor](const Settings& s) { return format_size_setting(accessor(const_cast<Settings&>(s))); }};
 }
 
 template <class Accessor>
-Setting secret_setting(std::string_view name, std::string_view description, Accessor accessor) {
-  Setting setting = make_setting(name, "", description, accessor);
-  setting.secret = true;
+SettingDescriptor secret_setting(std::string_view name, std::string_view description, Accessor accessor) {
+  SettingDescriptor setting = make_setting(name, "", description, accessor);
+  setting.is_secret = true;
   return setting;
 }
 
-Setting with_env_alias(Setting setting, std::string_view variable);
-Setting with_default_description(Setting setting, std::string_view default_description);
+SettingDescriptor with_env_alias(SettingDescriptor setting, std::string_view variable);
+SettingDescriptor with_default_description(SettingDescriptor setting, std::string_view default_description);
 // Also refuses values that `validator` refuses.
-Setting with_validator(Setting setting, std::function<Result<>(std::string_view)> validator);
+SettingDescriptor with_validator(SettingDescriptor setting, std::function<Result<>(std::string_view)> validator);
 // Refuses an empty value, so that an unset variable in a file or a name without a value is not silently
 // misinterpreted.
-Setting require_non_empty(Setting setting, const LocalizedMessage& advice);
+SettingDescriptor with_non_empty_check(SettingDescriptor setting, const LocalizedMessage& hint);
 
 // Refuses values outside [least, most].
 template <class Accessor, class T>
-Setting range_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor, T min,
+SettingDescriptor range_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor, T min,
                 T max) {
-  Setting setting = make_setting(name, default_value, description, accessor);
+  SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, min, max](Settings& s, std::string_view text) -> Result<> {
-    TRYV(parse_value(accessor(s), text));
+    TRYV(parse_setting_value(accessor(s), text));
     if (accessor(s) < min || accessor(s) > max) {
-      return fail(errors::SettingOutOfRange{.value = text, .least = format_value(min), .max = format_value(max)});
+      return fail(errors::SettingOutOfRange{.value = text, .least = format_setting_value(min), .max = format_setting_value(max)});
     }
     return {};
   };
@@ -100,9 +100,9 @@ Setting range_setting(std::string_view name, std::string_view default_value, std
 }
 
 template <class Accessor>
-Setting choice_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor,
+SettingDescriptor choice_setting(std::string_view name, std::string_view default_value, std::string_view description, Accessor accessor,
                std::vector<std::string_view> choices) {
-  Setting setting = make_setting(name, default_value, description, accessor);
+  SettingDescriptor setting = make_setting(name, default_value, description, accessor);
   setting.set = [accessor, choices = std::move(choices)](Settings& s, std::string_view text) -> Result<> {
     if (std::ranges::find(choices, text) == choices.end()) {
       return fail(errors::SettingNotAChoice{.text = text, .choices = choices});

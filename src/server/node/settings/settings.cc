@@ -14,7 +14,7 @@
 #include "base/log.h"
 #include "base/system/resources.h"
 #include "base/text/text.h"
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 #include "server/node/settings/errors.h"
 #include "server/node/settings/peers.h"
 #include "server/node/settings/secret_strength.h"
@@ -28,21 +28,21 @@ const Logger kSettingsLog{"settings"};
 constexpr std::size_t kMinSecretBytes = 32;
 constexpr std::string_view kFileSuffix = "_file";
 
-const Setting* find_setting(std::string_view name) {
+const SettingDescriptor* find_setting(std::string_view name) {
   const auto& table = all_settings();
-  const auto found = std::ranges::find(table, name, &Setting::name);
+  const auto found = std::ranges::find(table, name, &SettingDescriptor::name);
   return found == table.end() ? nullptr : &*found;
 }
 
 // The secret that the setting `name` ("security.jwt_secret_file") reads from a file, or null.
-const Setting* find_secret_by_file(std::string_view name) {
+const SettingDescriptor* find_secret_by_file(std::string_view name) {
   if (!name.ends_with(kFileSuffix)) return nullptr;
-  const Setting* setting = find_setting(name.substr(0, name.size() - kFileSuffix.size()));
-  return setting != nullptr && setting->secret ? setting : nullptr;
+  const SettingDescriptor* setting = find_setting(name.substr(0, name.size() - kFileSuffix.size()));
+  return setting != nullptr && setting->is_secret ? setting : nullptr;
 }
 
 bool is_section(std::string_view name) {
-  return std::ranges::any_of(all_settings(), [&](const Setting& s) {
+  return std::ranges::any_of(all_settings(), [&](const SettingDescriptor& s) {
     return s.name.size() > name.size() && s.name.starts_with(name) && s.name[name.size()] == '.';
   });
 }
@@ -50,7 +50,7 @@ bool is_section(std::string_view name) {
 Error unknown_setting_error(std::string_view name) {
   if (name == "sso.grants") return errors::SsoGrantsRemoved{};
   std::vector<std::string_view> names;
-  for (const Setting& setting : all_settings())
+  for (const SettingDescriptor& setting : all_settings())
     names.push_back(setting.name);
   const std::string_view suggestion = find_closest_match(name, names);
   return errors::SettingUnknown{
@@ -59,17 +59,17 @@ Error unknown_setting_error(std::string_view name) {
 
 Result<> apply_setting(Settings& settings, std::string_view name, std::string_view text, const std::string& origin) {
   const auto fail_with_name = [&](Error error) { return fail(std::move(error).with_context(name)); };
-  if (const Setting* setting = find_setting(name)) {
+  if (const SettingDescriptor* setting = find_setting(name)) {
     if (auto result = setting->set(settings, text); !result) return fail_with_name(std::move(result).error());
-    settings.origins[std::string(setting->name)] = origin;
+    settings.origin_by_setting[std::string(setting->name)] = origin;
     return {};
   }
-  if (const Setting* setting = find_secret_by_file(name)) {
+  if (const SettingDescriptor* setting = find_secret_by_file(name)) {
     auto content = read_file(Path(text));
     if (!content) return fail_with_name(fail(Code::invalid_argument, std::move(content).error()).error());
     if (auto result = setting->set(settings, trim(*content)); !result) return fail_with_name(std::move(result).error());
-    settings.origins[std::string(setting->name)] = fmt::format("{} ({})", origin, text);
-    settings.secret_files.push_back({.setting = std::string(name), .file = Path(text)});
+    settings.origin_by_setting[std::string(setting->name)] = fmt::format("{} ({})", origin, text);
+    settings.secret_files.push_back({.setting_name = std::string(name), .file = Path(text)});
     return {};
   }
   return fail(unknown_setting_error(name));
@@ -83,12 +83,12 @@ Result<> apply_setting_with_context(Settings& settings, std::string_view name, s
 }
 
 // The value as a flag has it: a list with commas (peers, hosts), and a mapping as a JSON object (credentials).
-std::string read_setting_text(YamlFields& section, const std::string& key) {
+std::string read_setting_text(YamlFieldReader& section, const std::string& key) {
   std::string text;
   if (const std::string name = section.field_path(key); section.is_mapping(key)) {
     boost::json::object members;
-    section.read_section(key, [&](YamlFields& mapping) {
-      for (const YamlFields::Key& member : mapping.keys()) {
+    section.read_section(key, [&](YamlFieldReader& mapping) {
+      for (const YamlFieldReader::Key& member : mapping.keys()) {
         std::string value;
         mapping.read(member.name, value);
         members[member.name] = value;
@@ -96,7 +96,7 @@ std::string read_setting_text(YamlFields& section, const std::string& key) {
     });
     text = boost::json::serialize(members);
   } else if (name == "monitoring.alert_rules" || name == "workloads.issuers") {  // their items can be mappings
-    section.read_inline(key, text);
+    section.read_as_flag_value(key, text);
   } else {
     std::vector<std::string> items;
     section.read(key, items);
@@ -111,39 +111,39 @@ class SettingsFile {
   SettingsFile(Settings& settings, const std::string& path) : settings_(settings), path_(path), errors_(path) {}
 
   Result<> read(std::string_view text) {
-    TRYV(YamlFields::read_document(text, errors_, {.allow_empty = true, .type_error = errors::SettingsFileHasNoSections{}},
-                               [&](YamlFields& root) { read_section(root); }));
+    TRYV(YamlFieldReader::read_document(text, errors_, {.allow_empty = true, .type_error = errors::SettingsFileHasNoSections{}},
+                               [&](YamlFieldReader& root) { read_section(root); }));
     return errors_.to_result();
   }
 
  private:
-  void read_section(YamlFields& section) {
-    for (const YamlFields::Key& key : section.keys())
-      if (const auto result = read_member(section, key); !result) errors_.add(key.line, result.error());
+  void read_section(YamlFieldReader& section) {
+    for (const YamlFieldReader::Key& key : section.keys())
+      if (const auto result = read_member(section, key); !result) errors_.add_at_line(key.line, result.error());
   }
 
-  Result<> read_member(YamlFields& section, const YamlFields::Key& key) {
+  Result<> read_member(YamlFieldReader& section, const YamlFieldReader::Key& key) {
     const std::string name = section.field_path(key.name);
     const bool is_mapping = section.is_mapping(key.name);
     if (is_section(name)) {
       if (!is_mapping && section.has(key.name)) return fail(errors::SettingIsASection{.name = name});
-      section.read_section(key.name, [&](YamlFields& inner) { read_section(inner); });
+      section.read_section(key.name, [&](YamlFieldReader& inner) { read_section(inner); });
       return {};
     }
-    const Setting* const setting = find_setting(name);
+    const SettingDescriptor* const setting = find_setting(name);
     if (is_mapping && name != "backup.storage.credentials")
       return fail(setting == nullptr ? unknown_setting_error(name) : Error(errors::SettingTakesNoMapping{.name = name}));
     if (!seen_names_.insert(name).second) return fail(errors::SettingGivenTwice{.name = name});
     const std::string text = read_setting_text(section, key.name);
     if (errors_.has_error_at(name)) return {};
-    if (setting != nullptr && setting->secret && !text.empty())
-      settings_.secret_files.push_back({.setting = name, .file = path_});
+    if (setting != nullptr && setting->is_secret && !text.empty())
+      settings_.secret_files.push_back({.setting_name = name, .file = path_});
     return apply_setting(settings_, name, text, fmt::format("{} line {}", path_, key.line));
   }
 
   Settings& settings_;
   const std::string& path_;
-  YamlErrors errors_;
+  YamlErrorCollector errors_;
   std::set<std::string> seen_names_;
 };
 
@@ -198,17 +198,17 @@ bool has_other_nodes(const Settings& settings) {
 
 // The default of raft.address is this node's entry in raft.peers.
 void derive_raft_address(Settings& settings) {
-  if (settings.origins.at("raft.address") != "default") return;
+  if (settings.origin_by_setting.at("raft.address") != "default") return;
   const auto peers = parse_peers(settings.raft.peers, settings.raft.node_id);
   if (!peers || peers->empty()) return;
   settings.raft.address = std::ranges::find(*peers, settings.raft.node_id, &consensus::Peer::id)->address;
-  settings.origins["raft.address"] = fmt::format("raft.peers, {}", settings.origins.at("raft.peers"));
+  settings.origin_by_setting["raft.address"] = fmt::format("raft.peers, {}", settings.origin_by_setting.at("raft.peers"));
 }
 
 void derive_sso_url(Settings& settings) {
   if (!settings.sso.url.empty() || settings.server.url.empty()) return;
   settings.sso.url = settings.server.url;
-  settings.origins["sso.url"] = fmt::format("server.url, {}", settings.origins.at("server.url"));
+  settings.origin_by_setting["sso.url"] = fmt::format("server.url, {}", settings.origin_by_setting.at("server.url"));
 }
 
 // Only the voters that raft.peers names may form a cluster. For any other node raft.join_as implies raft.join.
@@ -223,7 +223,7 @@ Result<> derive_join_settings(Settings& settings) {
   if (!is_named) raft.peers += fmt::format(",{}@{}", raft.node_id, raft.address);
   if (!raft.join && (!is_named || raft.join_as == "observer")) {
     raft.join = true;
-    settings.origins["raft.join"] = fmt::format("raft.join_as, {}", settings.origins.at("raft.join_as"));
+    settings.origin_by_setting["raft.join"] = fmt::format("raft.join_as, {}", settings.origin_by_setting.at("raft.join_as"));
   }
   return {};
 }
@@ -235,15 +235,15 @@ void adapt_defaults(Settings& settings, const SettingSources& sources) {
   std::uint64_t& memory = settings.server.transfer_memory;
   if (memory == 0) memory = std::clamp(memory_limit_bytes() / 8 >> 20, kMinMiB, kMaxMiB) << 20;
   // Kubernetes sends SIGTERM while the proxies of all machines are still removing the pod from its Services.
-  if (sources.get_env("KUBERNETES_SERVICE_HOST") != nullptr && settings.origins.at("server.drain") == "default")
+  if (sources.get_env("KUBERNETES_SERVICE_HOST") != nullptr && settings.origin_by_setting.at("server.drain") == "default")
     settings.server.drain = std::chrono::seconds(5);
 }
 
 void read_admin_password_env(Settings& settings, const SettingSources& sources) {
-  if (const char* text = sources.get_env(InitialAdminPassword::kVariable)) settings.admin_password.text = text;
-  if (const char* file = sources.get_env(InitialAdminPassword::kFileVariable); file != nullptr && *file != '\0') {
+  if (const char* text = sources.get_env(InitialAdminPassword::kEnvVariable)) settings.admin_password.value = text;
+  if (const char* file = sources.get_env(InitialAdminPassword::kFileEnvVariable); file != nullptr && *file != '\0') {
     settings.admin_password.file = file;
-    settings.secret_files.push_back({.setting = InitialAdminPassword::kFileVariable, .file = file});
+    settings.secret_files.push_back({.setting_name = InitialAdminPassword::kFileEnvVariable, .file = file});
   }
 }
 
@@ -263,7 +263,7 @@ Result<std::string> load_or_generate_secret(const Path& directory, const std::st
 
 // `required_reason`: why the secret is required; nullopt if it is optional.
 Result<> validate_secret(const Settings& settings, std::string_view name, const std::optional<LocalizedMessage>& required_reason) {
-  const Setting& setting = *find_setting(name);
+  const SettingDescriptor& setting = *find_setting(name);
   const std::string secret = setting.get(settings);
   if (secret.empty() && !required_reason) return {};
   const std::string variable = setting.environment_variables().back();
@@ -296,7 +296,7 @@ std::string derive_cluster_secret(std::string_view raft_secret, std::string_view
 
 Result<Settings> load_settings(const SettingSources& sources) {
   Settings settings{};
-  for (const Setting& setting : all_settings()) {
+  for (const SettingDescriptor& setting : all_settings()) {
     TRYV(apply_setting_with_context(settings, setting.name, setting.default_value, "default"));
   }
   const char* config_path = sources.get_env("CONFIG_PATH");
@@ -304,21 +304,21 @@ Result<Settings> load_settings(const SettingSources& sources) {
                            : config_path != nullptr     ? config_path
                                                         : "";
   if (!file.empty()) TRYV(read_settings_file(settings, file));
-  TRYV(validate_environment_variables(sources.all_variables));
-  for (const Setting& setting : all_settings()) {
+  TRYV(validate_environment_variables(sources.environment_variables));
+  for (const SettingDescriptor& setting : all_settings()) {
     const auto from_variable = [&](const std::string& name, const std::string& from) -> Result<> {
       const char* value = sources.get_env(from.c_str());
-      if (value == nullptr || is_service_link_variable(from, value)) return {};
+      if (value == nullptr || is_kubernetes_service_variable(from, value)) return {};
       return apply_setting_with_context(settings, name, value, from);
     };
     for (const std::string& variable : setting.environment_variables()) {
       TRYV(from_variable(std::string(setting.name), variable));
-      if (setting.secret) TRYV(from_variable(std::string(setting.name) + "_file", variable + "_FILE"));
+      if (setting.is_secret) TRYV(from_variable(std::string(setting.name) + "_file", variable + "_FILE"));
     }
   }
   for (const auto& [name, text] : sources.flags) {
-    const Setting* setting = find_setting(name);
-    const std::string flag = setting != nullptr ? setting->flag() : "--" + name;
+    const SettingDescriptor* setting = find_setting(name);
+    const std::string flag = setting != nullptr ? setting->flag_name() : "--" + name;
     TRYV(apply_setting_with_context(settings, name, text, flag));
   }
   if (settings.temp_dir.empty()) settings.temp_dir = settings.data_dir / "tmp";
@@ -381,7 +381,7 @@ std::vector<std::string> token_keys(const Settings& settings) {
 std::string format_settings(const Settings& settings) {
   std::string out;
   std::vector<std::string_view> open;  // sections of the previous line
-  for (const Setting& setting : all_settings()) {
+  for (const SettingDescriptor& setting : all_settings()) {
     const std::vector<std::string_view> parts = split(setting.name, '.');
     std::size_t common = 0;
     while (common < open.size() && common + 1 < parts.size() && open[common] == parts[common])
@@ -392,9 +392,9 @@ std::string format_settings(const Settings& settings) {
 
     const std::string value = setting.get(settings);
     YAML::Emitter scalar;
-    scalar << (setting.secret && !value.empty() ? "***" : value);
-    const std::string text = value.empty() ? "\"\"" : setting.secret ? "\"***\"" : scalar.c_str();
-    const std::string& origin = settings.origins.at(std::string(setting.name));
+    scalar << (setting.is_secret && !value.empty() ? "***" : value);
+    const std::string text = value.empty() ? "\"\"" : setting.is_secret ? "\"***\"" : scalar.c_str();
+    const std::string& origin = settings.origin_by_setting.at(std::string(setting.name));
     out += fmt::format("{:{}}{}: {}{}\n", "", open.size() * 2, parts.back(), text,
                        origin == "default" ? "" : "  # " + origin);
   }

@@ -24,15 +24,15 @@ namespace cc::node {
 
 // A file that holds a secret.
 struct SecretFile {
-  std::string setting;
+  std::string setting_name;
   Path file;
 };
 
 // The first password of the administrator. Both empty: one is generated.
 struct InitialAdminPassword {
-  static constexpr const char* kVariable = "CONFIG_CENTER_ADMIN_PASSWORD";
-  static constexpr const char* kFileVariable = "CONFIG_CENTER_ADMIN_PASSWORD_FILE";
-  std::string text{};
+  static constexpr const char* kEnvVariable = "CONFIG_CENTER_ADMIN_PASSWORD";
+  static constexpr const char* kFileEnvVariable = "CONFIG_CENTER_ADMIN_PASSWORD_FILE";
+  std::string value{};
   Path file{};  // has priority. It is read only when the cluster is created, and need not exist later
 };
 
@@ -160,26 +160,26 @@ struct Settings {
   bool is_production() const { return app_env == "production"; }
   Path state_file() const { return data_dir / "state.db"; }
 
-  std::map<std::string, std::string, std::less<>> origins;  // setting → "default", or its file, variable or flag
+  std::map<std::string, std::string, std::less<>> origin_by_setting;  // setting → "default", or its file, variable or flag
   std::vector<SecretFile> secret_files;                    // files that were read
 };
 
 // One declared setting.
-struct Setting {
+struct SettingDescriptor {
   std::string_view name;  // "server.port", "backup.schedule.cron"
   std::string_view default_value;
   std::string_view description;                // description in one sentence
-  bool secret = false;                     // shown as ***; may come from a file through <name>_file
+  bool is_secret = false;                     // shown as ***; may come from a file through <name>_file
   std::string_view env_alias = {};          // a shorter environment variable: "DATA_DIR"
   std::string_view default_description = {};  // for a default that depends on the machine, such as "cores"
   std::function<Result<>(Settings&, std::string_view)> set;
   std::function<std::string(const Settings&)> get;
 
-  std::string flag() const;  // "--server-port"
+  std::string flag_name() const;  // "--server-port"
   // `env_alias`, if it exists, then "CONFIG_CENTER_SERVER_PORT". The later one has priority.
   std::vector<std::string> environment_variables() const;
 };
-const std::vector<Setting>& all_settings();
+const std::vector<SettingDescriptor>& all_settings();
 
 struct SettingSources {
   std::string config_path;                   // "" for CONFIG_PATH, or no file
@@ -187,7 +187,7 @@ struct SettingSources {
   std::function<const char*(const char*)> get_env = [](const char* name) -> const char* {
     return std::getenv(name);
   };
-  std::vector<std::string> all_variables = process_environment();  // "NAME=value"; refuses unknown settings
+  std::vector<std::string> environment_variables = list_environment_variables();  // "NAME=value"; refuses unknown settings
 };
 
 // invalid_argument, with the file and line, the variable or the flag, and the expected value. If raft.address is not
@@ -205,7 +205,7 @@ Result<> validate_settings(const Settings& settings);
 // production also those that every user can read. Accepts files that are mounted into containers. Part of
 // validate_settings().
 Result<> check_secret_file_permissions(const Settings& settings);
-std::vector<Error> secret_file_warnings(const Settings& settings);  // warns of those that every user can read
+std::vector<Error> collect_secret_file_warnings(const Settings& settings);  // warns of those that every user can read
 
 // In development, adds the missing secrets. With a raft.secret they are derived from it, so all nodes of the group
 // have the same ones. Otherwise they are generated once and stored, mode 0600, under data_dir/secrets. Refuses what

@@ -8,7 +8,7 @@ namespace cc::node {
 std::string render_settings_reference() {
   std::string out;
   std::string_view section;
-  for (const Setting& setting : all_settings()) {
+  for (const SettingDescriptor& setting : all_settings()) {
     const std::size_t dot = setting.name.find('.');
     const std::string_view setting_section = dot == std::string_view::npos ? "the node" : setting.name.substr(0, dot);
     if (setting_section != section) {
@@ -21,7 +21,7 @@ std::string render_settings_reference() {
                                                                 : fmt::format("`{}`", setting.default_value);
     const std::string variable = setting.env_alias.empty() ? "" : fmt::format(" (`{}`)", setting.env_alias);
     out += fmt::format("| `{}`{} | {} | {}{} |\n", setting.name, variable, default_cell, setting.description,
-                       setting.secret ? "; secret" : "");
+                       setting.is_secret ? "; secret" : "");
   }
   return out;
 }

@@ -78,7 +78,7 @@ Result<> check_ldap_attribute(std::string_view text) {
 // A pointer to a function: the templates of setting_types.h are then compiled for each type, not for each setting.
 #define AT(member) (+[](Settings& s) -> auto& { return s.member; })
 
-std::vector<Setting> make_table() {
+std::vector<SettingDescriptor> make_table() {
   using namespace std::chrono_literals;
   static const std::string cores = std::to_string(default_thread_count());
   constexpr std::uint16_t kAnyPort = 0, kMaxPort = 65535;
@@ -87,7 +87,7 @@ std::vector<Setting> make_table() {
                          "development generates missing secrets; production refuses to start without them", AT(app_env),
                          {"development", "production"}),
                   "APP_ENV"),
-      with_env_alias(require_non_empty(make_setting("data_dir", "config-center-data", "folder that holds the log, state and secrets",
+      with_env_alias(with_non_empty_check(make_setting("data_dir", "config-center-data", "folder that holds the log, state and secrets",
                                   AT(data_dir)),
                             errors::GiveDataDir{}),
                   "DATA_DIR"),
@@ -106,7 +106,7 @@ std::vector<Setting> make_table() {
             "Empty: off",
             AT(log.audit_file)),
 
-      require_non_empty(
+      with_non_empty_check(
           make_setting("server.host", "127.0.0.1",
                 "address to listen on; \"::\" for all addresses, 0.0.0.0 for all IPv4 addresses", AT(server.host)),
           errors::GiveServerHost{}),
@@ -221,7 +221,7 @@ std::vector<Setting> make_table() {
               "maximum number of connections to the primary. A node needs only three (for writes, monitoring and "
               "shared counters) and pipelines its commands, so a higher limit has no effect",
               AT(cache.pool_size), 3u, 1000u),
-      require_non_empty(make_setting("cache.key_prefix", "config-center:",
+      with_non_empty_check(make_setting("cache.key_prefix", "config-center:",
                       "prefix for all keys and the channel; must be unique to each cluster", AT(cache.key_prefix)),
                 errors::GiveKeyPrefix{}),
       with_validator(make_setting("cache.sentinels", "", "comma-separated Sentinel addresses (host:port)", AT(cache.sentinels)),
@@ -355,7 +355,7 @@ std::vector<Setting> make_table() {
               validate_vault_url),
       with_validator(
           make_setting("vault.key", "transit/config-center", "transit engine path, followed by the key name", AT(vault.key)),
-          validate_vault_key),
+          validate_vault_key_name),
       make_setting("vault.token_file", "",
             "file containing a Vault token, or the pod's token if vault.role is set; empty: send no token (for Vault "
             "Proxy)",
@@ -596,7 +596,7 @@ std::vector<Setting> make_table() {
 
 }  // namespace
 
-std::vector<std::string> Setting::environment_variables() const {
+std::vector<std::string> SettingDescriptor::environment_variables() const {
   std::vector<std::string> names;
   if (!env_alias.empty()) names.emplace_back(env_alias);
   std::string& by_name = names.emplace_back("CONFIG_CENTER_");
@@ -605,15 +605,15 @@ std::vector<std::string> Setting::environment_variables() const {
   return names;
 }
 
-std::string Setting::flag() const {
+std::string SettingDescriptor::flag_name() const {
   std::string out = "--";
   for (const char c : name)
     out.push_back(c == '.' || c == '_' ? '-' : c);
   return out;
 }
 
-const std::vector<Setting>& all_settings() {
-  static const std::vector<Setting> table = make_table();
+const std::vector<SettingDescriptor>& all_settings() {
+  static const std::vector<SettingDescriptor> table = make_table();
   return table;
 }
 

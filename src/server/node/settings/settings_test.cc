@@ -46,7 +46,7 @@ class SettingsTest : public testing::Test {
 
 std::vector<std::string> english_security_warnings(const Settings& settings) {
   std::vector<std::string> all;
-  for (const ErrorValue& warning : security_warnings(settings))
+  for (const ErrorValue& warning : collect_security_warnings(settings))
     all.push_back(format_message(warning, ErrorLanguage::english));
   return all;
 }
@@ -68,7 +68,7 @@ TEST_F(SettingsTest, PrefersVariablesToTheFileAndFlagsToBoth) {
   flags_["server.port"] = "1003";
   const auto settings = load("server: {port: 1001}").value();
   EXPECT_EQ(settings.server.port, 1003);
-  EXPECT_EQ(settings.origins.at("server.port"), "--server-port");
+  EXPECT_EQ(settings.origin_by_setting.at("server.port"), "--server-port");
 }
 
 TEST_F(SettingsTest, RejectsUnknownVariablesWithASuggestion) {
@@ -119,7 +119,7 @@ TEST_F(SettingsTest, RejectsEmptyValuesThatWouldChangeTheMeaning) {
 }
 
 TEST_F(SettingsTest, HasAVariableForEverySettingAlsoWithAShortName) {
-  for (const Setting& setting : all_settings()) {
+  for (const SettingDescriptor& setting : all_settings()) {
     std::string name(setting.name);
     std::ranges::replace(name, '.', '_');
     std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
@@ -321,7 +321,7 @@ TEST_F(SettingsTest, RejectsSecretFilesThatOthersCanRead) {
     EXPECT_TRUE(write_file(secret, "Ohb6pee6EiY4aing1uthaeHoo5Ung3Ch9theeYah", mode));
     const auto settings = load("security: {jwt_secret_file: " + secret.string() + "}").value();
     const auto valid = check_secret_file_permissions(settings);
-    return valid ? fmt::format("{} warnings", secret_file_warnings(settings).size()) : valid.error().message;
+    return valid ? fmt::format("{} warnings", collect_secret_file_warnings(settings).size()) : valid.error().message;
   };
   EXPECT_EQ(checked(0640), "0 warnings");
   EXPECT_EQ(checked(0644), "1 warnings");
@@ -342,7 +342,7 @@ TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
     std::filesystem::permissions(settings.secret_files.empty() ? directory_.path() : settings.secret_files.front().file,
                                  static_cast<std::filesystem::perms>(mode));
     const auto valid = check_secret_file_permissions(settings);
-    return valid ? fmt::format("{} warnings", secret_file_warnings(settings).size()) : valid.error().message;
+    return valid ? fmt::format("{} warnings", collect_secret_file_warnings(settings).size()) : valid.error().message;
   };
   const std::string with_secret = "cache: {password: hunter2}";
   EXPECT_EQ(checked(with_secret, 0644), "1 warnings");
@@ -353,14 +353,14 @@ TEST_F(SettingsTest, RejectsASettingsFileWithSecretsThatOthersCanRead) {
 }
 
 TEST_F(SettingsTest, IgnoresLinksToServicesThatHaveTheNameOfASetting) {
-  for (const Setting& setting : all_settings()) {
+  for (const SettingDescriptor& setting : all_settings()) {
     const std::string variable = setting.environment_variables().back();
     if (variable.ends_with("_PORT")) {
       environment_[variable] = "tcp://10.96.0.7:8848";
     } else {
-      EXPECT_FALSE(is_service_link_variable(variable, "tcp://10.96.0.7:8848")) << variable;
+      EXPECT_FALSE(is_kubernetes_service_variable(variable, "tcp://10.96.0.7:8848")) << variable;
     }
-    EXPECT_FALSE(is_service_link_variable(variable, "1")) << variable;
+    EXPECT_FALSE(is_kubernetes_service_variable(variable, "1")) << variable;
   }
   EXPECT_EQ(load("server: {port: 1001}").value().server.port, 1001);
   environment_["CONFIG_CENTER_SERVER_PORT"] = "http://10.96.0.7:8848";

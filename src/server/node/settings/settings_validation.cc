@@ -86,15 +86,15 @@ Result<> check_name_in_certificate(const Settings& settings) {
 // If raft.address and raft.peers have different addresses for this node, one of them is wrong.
 Result<> check_raft_address(const Settings& settings) {
   const auto& raft = settings.raft;
-  if (raft.join && settings.origins.at("raft.address") == "default") {
+  if (raft.join && settings.origin_by_setting.at("raft.address") == "default") {
     return fail(errors::RaftJoinNeedsAddress{.address = raft.address});
   }
   TRY(const auto peers, parse_peers(raft.peers, raft.node_id));
   for (const consensus::Peer& peer : peers) {
     if (peer.id == raft.node_id && peer.address != raft.address) {
       return fail(errors::RaftAddressDiffersFromPeers{.address = raft.address,
-                                                      .origin = settings.origins.at("raft.address"),
-                                                      .peers_origin = settings.origins.at("raft.peers"),
+                                                      .origin = settings.origin_by_setting.at("raft.address"),
+                                                      .peers_origin = settings.origin_by_setting.at("raft.peers"),
                                                       .peer_address = peer.address,
                                                       .node = peer.id.text()});
     }
@@ -119,11 +119,11 @@ Result<> validate_settings(const Settings& settings) {
   TRYV(check_name_in_certificate(settings));
   if (settings.backup.enabled) {
     const SystemClock clock;
-    if (auto opened = open_storage(settings, clock); !opened)
+    if (auto opened = open_backup_storage(settings, clock); !opened)
       return fail(std::move(opened).error().with_context("backup.storage"));
   }
   TRYV(load_alert_rules(settings));
-  TRYV(ldap_options(settings));
+  TRYV(make_ldap_options(settings));
   TRYV(load_issuers(settings.workloads.issuers));
   return {};
 }

@@ -24,11 +24,11 @@ namespace {
 constexpr std::chrono::seconds kVaultTimeout{5};
 constexpr std::size_t kMaxVaultResponseBytes = 1u << 20, kMaxVaultMessageLength = 300;
 
-std::vector<const Setting*> encrypted_settings(const Settings& settings) {
-  std::vector<const Setting*> result;
-  for (const Setting& setting : all_settings()) {
+std::vector<const SettingDescriptor*> encrypted_settings(const Settings& settings) {
+  std::vector<const SettingDescriptor*> result;
+  for (const SettingDescriptor& setting : all_settings()) {
     // Other secrets have a syntax, which is checked without Vault.
-    const bool is_eligible = setting.secret && (setting.name.starts_with("security.") || setting.name.starts_with("raft."));
+    const bool is_eligible = setting.is_secret && (setting.name.starts_with("security.") || setting.name.starts_with("raft."));
     if (is_eligible && setting.get(settings).starts_with("vault:v")) result.push_back(&setting);
   }
   return result;
@@ -132,7 +132,7 @@ Result<> validate_vault_url(std::string_view url) {
   return fail(errors::VaultNeedsHttps{});
 }
 
-Result<> validate_vault_key(std::string_view key) {
+Result<> validate_vault_key_name(std::string_view key) {
   if (key.contains('/') && !key.starts_with('/') && !key.ends_with('/')) return {};
   return fail(errors::VaultKeyInvalid{});
 }
@@ -144,13 +144,13 @@ Result<> validate_vault_settings(const Settings& settings) {
   return fail(errors::VaultUrlMissing{.name = encrypted.front()->name});
 }
 
-Result<> decrypt_with_vault(Settings& settings) {
+Result<> decrypt_secrets_with_vault(Settings& settings) {
   const auto encrypted = encrypted_settings(settings);
   if (encrypted.empty()) return {};
   TRYV(validate_vault_settings(settings));
   VaultClient vault(settings);
   if (auto done = vault.log_in(); !done) return fail(std::move(done).error().with_context(errors::VaultLogin{}));
-  for (const Setting* setting : encrypted) {
+  for (const SettingDescriptor* setting : encrypted) {
     auto value = vault.decrypt(setting->get(settings));
     if (!value) return fail(std::move(value).error().with_context(errors::VaultDecryption{.name = setting->name}));
     TRYV(setting->set(settings, *value));

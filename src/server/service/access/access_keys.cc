@@ -60,13 +60,13 @@ contract::AccessKeyResponse describe_access_key(const identity::UserDirectory& d
   described.in_use = now - last_used < kKeyInUseWindow;
   if (is_orphaned_key(directory, described.key, now)) {
     described.replace_reason = "creator_left";
-  } else if (expires_soon(described.key.created_at, described.key.expires_at, now)) {
+  } else if (is_expiring_soon(described.key.created_at, described.key.expires_at, now)) {
     described.replace_reason = "expires_soon";
   }
   return described;
 }
 
-Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, Role role, const Limits& limits, Timestamp now) {
+Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, Role role, const SizeLimits& limits, Timestamp now) {
   if (role == Role::admin) return fail(errors::AccessKeyRoleAdmin{});
   if (role == Role::emergency) return fail(errors::AccessKeyRoleEmergency{});
   if (role == Role::secrets || role == Role::keys || role == Role::auditor)
@@ -80,7 +80,7 @@ Result<> validate_key_request(const contract::CreateAccessKeyRequest& request, R
     TRYV(validate_new_name(application, "application", limits.max_name_bytes));
   if (!request.environment.empty()) TRYV(validate_new_name(request.environment, "environment", limits.max_name_bytes));
   if (!request.name.empty()) TRYV(validate_new_name(request.name, "name of the access key", kMaxAccessKeyName));
-  TRYV(validate_text(limits, request.description, "description"));
+  TRYV(validate_text_field(limits, request.description, "description"));
   if (request.allowed_ips.size() > kMaxAddresses) return fail(errors::AccessKeyTooManyAddresses{.limit = kMaxAddresses});
   for (const std::string& range : request.allowed_ips)
     TRYV(identity::validate_ip_range(range));
@@ -108,7 +108,7 @@ Result<identity::GeneratedAccessKey> make_workload_key(const ServiceContext& ser
 
 // The caller needs all permissions that the key gets.
 Result<> authorize_role(ServiceContext& services, const RequestContext& ctx, Role role, bool secrets, const Scope& scope) {
-  for (const Permission permission : permissions_to_create_key(role, secrets)) {
+  for (const Permission permission : key_creation_permissions(role, secrets)) {
     if (ctx.caller->has_permission_in_entire_scope(permission, scope)) continue;
     TRYV(authorize(services, ctx, permission, AuditAction::key_create, scope.application, scope.environment,
                    scope.application));
@@ -158,7 +158,7 @@ Task<Result<std::vector<contract::AccessKeyResponse>>> describe_access_keys(Serv
     ids.push_back(key.id);
   const identity::UserDirectoryPtr directory = services.user_directory;
   const auto query_nodes = [&](const Deadline& deadline) -> Result<std::vector<contract::AccessKeyResponse>> {
-    TRY(const std::vector<Timestamp> stored, services.queries.with_deadline(deadline).get_access_key_last_uses(ids));
+    TRY(const std::vector<Timestamp> stored, services.queries.with_deadline(deadline).get_access_key_last_used_times(ids));
     FanOut fan_out(services, deadline);
     fan_out.skip_unreachable();
     const std::vector<Timestamp> recent = query_cluster_key_usage(fan_out, ids);

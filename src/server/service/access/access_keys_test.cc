@@ -15,10 +15,10 @@ using testing::Not;
 class AccessKeysTest : public testing::Test {
  protected:
   Result<contract::CreateAccessKeyResponse> create(const RequestContext& ctx, contract::CreateAccessKeyRequest request) {
-    return node.run(create_access_key(node.context(), ctx, std::move(request)));
+    return node.run(create_access_key(node.services(), ctx, std::move(request)));
   }
   Result<identity::CallerPtr> authenticate(const contract::CreateAccessKeyResponse& key, std::string_view address = "10.0.0.1") {
-    return node.context().user_directory->authenticate("Bearer " + key.token, address, node.clock().wall_time());
+    return node.services().user_directory->authenticate("Bearer " + key.token, address, node.clock().wall_time());
   }
   TestNode node;
 };
@@ -58,8 +58,8 @@ TEST_F(AccessKeysTest, RequiresThePermissionForEveryApplicationOfAKey) {
   const std::string ann = node.make_bearer_token("ann");
   EXPECT_EQ(create(node.make_context(ann), {.applications = {"shop", "zoo"}}).error().code, Code::permission_denied);
   EXPECT_EQ(create(node.make_context(ann), {.environment = "prod"}).error().code, Code::permission_denied);
-  EXPECT_TRUE(list_access_keys(node.context(), node.make_context(ann), {}).value().items.empty());
-  EXPECT_EQ(node.run(revoke_access_key(node.context(), node.make_context(ann), both.key.id)).error().code, Code::permission_denied);
+  EXPECT_TRUE(list_access_keys(node.services(), node.make_context(ann), {}).value().items.empty());
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), both.key.id)).error().code, Code::permission_denied);
 }
 
 TEST_F(AccessKeysTest, AppliesTheLimitsOfAKey) {
@@ -82,7 +82,7 @@ TEST_F(AccessKeysTest, CreatesOneKeyForARepeatedRequestAndShowsItAgain) {
   const contract::CreateAccessKeyResponse second = create(ctx, {.applications = {"shop"}}).value();
   EXPECT_TRUE(second.replayed);
   EXPECT_EQ(second.token, first.token);
-  EXPECT_EQ(node.context().user_directory->access_keys().size(), 1u);
+  EXPECT_EQ(node.services().user_directory->access_keys().size(), 1u);
   EXPECT_NE(create(node.admin_context(), {.applications = {"shop"}}).value().token, first.token);
 
   node.create_user("bob", {{.role = Role::admin, .scope = {}}});
@@ -95,8 +95,8 @@ TEST_F(AccessKeysTest, CreatesOneKeyForARepeatedRequestAndShowsItAgain) {
 TEST_F(AccessKeysTest, RejectsARepeatedRequestIfItsKeyIsGone) {
   const RequestContext ctx = node.admin_context();
   ASSERT_TRUE(create(ctx, {.applications = {"shop"}}));
-  const auto before = node.context().user_directory;
-  replace_user_directory(node.context(),
+  const auto before = node.services().user_directory;
+  replace_user_directory(node.services(),
                     std::make_shared<identity::UserDirectory>(
                         identity::UserDirectory::Data{.users = {before->users().begin(), before->users().end()}},
                         before->policy()));
@@ -112,7 +112,7 @@ TEST_F(AccessKeysTest, CreatesUnpredictableKeys) {
   RequestContext again = same.admin_context();
   again.request_id = ctx.request_id;
   again.idempotency_key = ctx.idempotency_key;
-  const auto other = same.run(create_access_key(same.context(), again, {.applications = {"shop"}})).value();
+  const auto other = same.run(create_access_key(same.services(), again, {.applications = {"shop"}})).value();
   EXPECT_NE(other.key.id, created.key.id);
   EXPECT_NE(other.token, created.token);
 }
@@ -131,18 +131,18 @@ TEST_F(AccessKeysTest, RejectsInvalidKeys) {
   for (const contract::CreateAccessKeyRequest& request : bad)
     EXPECT_EQ(create(node.admin_context(), request).error().code, Code::invalid_argument);
   EXPECT_EQ(create(node.admin_context(), {.applications = {"shop"}, .environment = "pord"}).error().code, Code::not_found);
-  EXPECT_TRUE(node.context().user_directory->access_keys().empty());
+  EXPECT_TRUE(node.services().user_directory->access_keys().empty());
 }
 
 TEST_F(AccessKeysTest, RejectsARevokedKeyButListsIt) {
   const contract::CreateAccessKeyResponse created = create(node.admin_context(), {.applications = {"shop"}}).value();
-  EXPECT_TRUE(node.run(revoke_access_key(node.context(), node.admin_context(), created.key.id)).value().item.key.revoked);
+  EXPECT_TRUE(node.run(revoke_access_key(node.services(), node.admin_context(), created.key.id)).value().item.key.revoked);
   EXPECT_FALSE(authenticate(created));
-  EXPECT_TRUE(node.run(revoke_access_key(node.context(), node.admin_context(), created.key.id)));
-  const auto listed = list_access_keys(node.context(), node.admin_context(), {}).value();
+  EXPECT_TRUE(node.run(revoke_access_key(node.services(), node.admin_context(), created.key.id)));
+  const auto listed = list_access_keys(node.services(), node.admin_context(), {}).value();
   ASSERT_EQ(listed.items.size(), 1u);
   EXPECT_TRUE(listed.items.front().revoked);
-  EXPECT_EQ(node.run(revoke_access_key(node.context(), node.admin_context(), "ck_none")).error().code, Code::not_found);
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.admin_context(), "ck_none")).error().code, Code::not_found);
 }
 
 TEST_F(AccessKeysTest, RequiresPermissionToManageKeys) {
@@ -152,17 +152,17 @@ TEST_F(AccessKeysTest, RequiresPermissionToManageKeys) {
   node.create_user("bob", {{.role = Role::publisher, .scope = {}}});
   const std::string ann = node.make_bearer_token("ann"), bob = node.make_bearer_token("bob");
 
-  const auto seen = list_access_keys(node.context(), node.make_context(ann), {}).value();
+  const auto seen = list_access_keys(node.services(), node.make_context(ann), {}).value();
   ASSERT_EQ(seen.items.size(), 1u);
   EXPECT_EQ(seen.items.front().id, shop.key.id);
   EXPECT_TRUE(create(node.make_context(ann), {.applications = {"shop"}}));
   EXPECT_EQ(create(node.make_context(ann), {.applications = {"ledger"}}).error().code, Code::permission_denied);
-  EXPECT_EQ(node.run(revoke_access_key(node.context(), node.make_context(ann), ledger.key.id)).error().code, Code::permission_denied);
-  EXPECT_EQ(node.run(revoke_access_key(node.context(), node.make_context(ann), "ck_none")).error().code, Code::permission_denied)
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), ledger.key.id)).error().code, Code::permission_denied);
+  EXPECT_EQ(node.run(revoke_access_key(node.services(), node.make_context(ann), "ck_none")).error().code, Code::permission_denied)
       << "who may not revoke a key is not told which there are";
-  EXPECT_TRUE(node.run(revoke_access_key(node.context(), node.make_context(ann), shop.key.id)));
+  EXPECT_TRUE(node.run(revoke_access_key(node.services(), node.make_context(ann), shop.key.id)));
 
-  EXPECT_EQ(list_access_keys(node.context(), node.make_context(bob), {}).error().code, Code::permission_denied);
+  EXPECT_EQ(list_access_keys(node.services(), node.make_context(bob), {}).error().code, Code::permission_denied);
   EXPECT_EQ(create(node.make_context(bob), {.applications = {"shop"}}).error().code, Code::permission_denied);
 }
 
@@ -172,9 +172,9 @@ TEST_F(AccessKeysTest, KeepsKeysOutOfAuditRecords) {
   const auto records = node.audit_records({.action = "key.create"});
   ASSERT_EQ(records.size(), 1u);
   EXPECT_EQ(records.front().target, created.key.id);
-  EXPECT_THAT(records.front().after, HasSubstr("shop"));
-  EXPECT_THAT(records.front().after, Not(HasSubstr(secret)));
-  EXPECT_THAT(records.front().after, Not(HasSubstr(created.key.secret_hash)));
+  EXPECT_THAT(records.front().after_json, HasSubstr("shop"));
+  EXPECT_THAT(records.front().after_json, Not(HasSubstr(secret)));
+  EXPECT_THAT(records.front().after_json, Not(HasSubstr(created.key.secret_hash)));
 }
 
 }  // namespace

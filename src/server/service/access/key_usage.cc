@@ -39,7 +39,7 @@ std::vector<Timestamp> query_cluster_key_usage(FanOut& fan_out, const std::vecto
     for (std::size_t i = 0; i < count; ++i)
       request.mutable_key_uses()->add_ids(key_ids[first + i]);
     for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
-      const auto parsed = consensus::parse_as<peer::KeyUsesResponse>(response.payload);
+      const auto parsed = consensus::parse_proto<peer::KeyUsesResponse>(response.payload);
       if (!parsed || std::cmp_not_equal(parsed->ages_size(), count)) {
         fan_out.mark_missing(response.node);
         continue;

@@ -12,18 +12,18 @@ namespace {
 class KeyUsageTest : public testing::Test {
  protected:
   KeyUsageTest() {
-    node_.context().sessions.set_key_usage_tracker(local_);
-    created_ = node_.run(create_access_key(node_.context(), node_.admin_context(), {.applications = {"shop"}})).value();
+    node_.services().sessions.set_key_usage_tracker(local_);
+    created_ = node_.run(create_access_key(node_.services(), node_.admin_context(), {.applications = {"shop"}})).value();
     node_.cluster().status_hook = [](consensus::Status& status) {
       status.members.clear();
       for (const int id : {1, 2})
-        status.members.push_back({.id = id, .address = {}, .membership = {}, .reachable = true});
+        status.members.push_back({.id = id, .address = {}, .type = {}, .reachable = true});
     };
   }
   void use() { node_.make_context("Bearer " + created_.token); }
   contract::AccessKeyResponse describe() {
     const RequestContext ctx = node_.admin_context();
-    return node_.run(describe_access_keys(node_.context(), ctx, {created_.key})).value().at(0);
+    return node_.run(describe_access_keys(node_.services(), ctx, {created_.key})).value().at(0);
   }
 
   KeyUsageTracker local_, remote_;

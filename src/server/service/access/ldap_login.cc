@@ -25,7 +25,7 @@ const User* find_ldap_user(const identity::UserDirectory& users, const ldap::Use
 
 std::string ldap_display_name(const ldap::UserEntry& person) {
   const std::string& name = person.display_name;
-  return validate_text(Limits{}, name, "display name") && validate_label(name, "display name") ? name : std::string();
+  return validate_text_field(SizeLimits{}, name, "display name") && validate_display_text(name, "display name") ? name : std::string();
 }
 
 // Null if a login would create the user.
@@ -59,7 +59,7 @@ Task<Result<std::string>> store_ldap_user(ServiceContext& services, const Reques
     if (!change) co_return user->name;
     if (proposals == kMaxProposals) co_return fail(errors::LdapLoginUnavailable{});
     RequestContext system = with_system_caller(ctx);
-    CO_TRY(const FreshnessProof proof, co_await ensure_fresh(services, {}, ctx.deadline));
+    CO_TRY(const FreshnessProof proof, co_await ensure_fresh_state(services, {}, ctx.deadline));
     proof.attach_to(system);
     log::Command command;
     *command.mutable_put_user() = *std::move(change);
@@ -74,7 +74,7 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
                                            const std::string& client, const std::string& password, std::string& target) {
   // The directory accepts many spellings of a name. All count for the same user.
   std::string lockout_name = services.user_directory->find_user(name) != nullptr ? name : to_unicode_lower(trim(name));
-  CO_TRYV(services.lockout.check(lockout_name, client));
+  CO_TRYV(services.lockout.check_not_locked(lockout_name, client));
   const identity::UserDirectoryPtr users = services.user_directory;
   // It is not cancelled with the request, which would take a server for dead.
   const Deadline deadline(services.clock, std::min<SteadyTime>(ctx.deadline, services.clock.now() + services.ldap->timeout()));
@@ -83,14 +83,14 @@ Task<Result<ldap::AuthResult>> verify_ldap_password(ServiceContext& services, co
     const User* const user = find_ldap_user(*users, person);
     lockout_name = user != nullptr ? user->name : person.name;
     target = lockout_name.substr(0, services.limits.max_name_bytes);
-    TRYV(services.lockout.check(lockout_name, client));
+    TRYV(services.lockout.check_not_locked(lockout_name, client));
     bind_attempted = true;
     return {};
   };
   Result<ldap::AuthResult> found = fail(errors::LdapLoginUnavailable{});
   const auto check = [&] {
     try {
-      if (const auto allowed = services.lockout.check(lockout_name, client); !allowed) {
+      if (const auto allowed = services.lockout.check_not_locked(lockout_name, client); !allowed) {
         found = fail(allowed.error());
         return false;
       }
@@ -121,16 +121,16 @@ Error public_ldap_error(const Error& error) {
 
 }  // namespace
 
-bool uses_ldap(const ServiceContext& services, std::string_view name) {
+bool uses_ldap(const ServiceContext& services, std::string_view user_name) {
   if (services.ldap == nullptr) return false;
-  const User* const user = services.user_directory->find_user(name);
+  const User* const user = services.user_directory->find_user(user_name);
   return user == nullptr || ldap::is_ldap_account(user->external_account);
 }
 
-Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name, std::string client,
+Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const RequestContext& ctx, std::string name, std::string client_id,
                                        std::string password) {
   std::string target = services.user_directory->find_user(name) != nullptr ? name : "(no such user)";
-  const Result<ldap::AuthResult> account = co_await verify_ldap_password(services, ctx, name, client, password, target);
+  const Result<ldap::AuthResult> account = co_await verify_ldap_password(services, ctx, name, client_id, password, target);
   Result<std::string> user;
   if (account) {
     user = co_await store_ldap_user(services, ctx, *account);
@@ -142,7 +142,7 @@ Task<Result<std::string>> authenticate_ldap_user(ServiceContext& services, const
     co_return fail(public_ldap_error(user.error()));
   }
   // Only now: a person with the name of a local user must not reset the failures of that user.
-  services.lockout.record_success(*user, client);
+  services.lockout.record_success(*user, client_id);
   co_return user;
 }
 

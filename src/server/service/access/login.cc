@@ -36,7 +36,7 @@ constexpr std::chrono::hours kEmergencyPasswordTtl{1};
 Task<Result<bool>> verify_login_password(ServiceContext& services, const RequestContext& ctx, std::string user, std::string client, std::string hash,
                           std::string password) {
   using Outcome = identity::PasswordChecker::Outcome;
-  CO_TRYV(services.lockout.check(user, client));  // a locked caller gets no place in the queue
+  CO_TRYV(services.lockout.check_not_locked(user, client));  // a locked caller gets no place in the queue
   std::stop_source stop;
   auto cancelled = (co_await asio::this_coro::cancellation_state).slot();
   if (cancelled.is_connected()) cancelled.assign([stop](auto) mutable { stop.request_stop(); });
@@ -90,11 +90,11 @@ Task<Result<std::string>> authenticate_local_user(ServiceContext& services, cons
 // requires: the user is in the directory.
 contract::LoginResponse make_token(const ServiceContext& services, const std::string& user, std::string token_id, Timestamp renewable_until) {
   const Timestamp now = services.clock.wall_time();
-  const identity::Claims claims{.user = user,
+  const identity::TokenClaims claims{.user = user,
                                 .token_id = std::move(token_id),
                                 .token_epoch = services.user_directory->find_user(user)->token_epoch,
                                 .issued_at = now,
-                                .expires_at = std::min<Timestamp>(now + services.jwt_expiration, renewable_until),
+                                .expires_at = std::min<Timestamp>(now + services.token_lifetime, renewable_until),
                                 .renewable_until = renewable_until};
   return {.token = identity::issue_token(claims, services.jwt_secret),
           .expires_at = claims.expires_at,
@@ -109,7 +109,7 @@ Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const Req
   // A voter that is cut off must still let its applications log in. That is safe: a token that was issued for an old
   // password, or to a user who was disabled, is invalid at each node that has the change.
   static_cast<void>(
-      co_await ensure_fresh(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
+      co_await ensure_fresh_state(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
   auto device = identity::verify_device_token(device_token, user, services.jwt_secret);
   const bool keeps_device_token = device.has_value();
   if (!device) device = identity::verify_device_token(device_token, user, services.previous_jwt_secret);
@@ -119,7 +119,7 @@ Task<Result<contract::LoginResponse>> log_in(ServiceContext& services, const Req
   const auto authenticate = uses_ldap(services, user) ? authenticate_ldap_user : authenticate_local_user;
   CO_TRY(const std::string name,
          co_await authenticate(services, ctx, user, device.value_or(ctx.client_ip), std::move(password)));
-  contract::LoginResponse login = issue_login_token(services, ctx, name, identity::kMaxTokenLifetimesPerLogin * services.jwt_expiration);
+  contract::LoginResponse login = issue_login_token(services, ctx, name, identity::kMaxTokenLifetimesPerLogin * services.token_lifetime);
   login.device_token = keeps_device_token && name == user ? std::move(device_token)
                                                           : identity::make_device_token(name, services.jwt_secret);
   co_return login;
@@ -131,7 +131,7 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
   if (!login_code) login_code = identity::verify_login_code(code, verifier, services.previous_jwt_secret, services.clock.wall_time());
   if (login_code) {  // another node may just have created the user
     static_cast<void>(
-        co_await ensure_fresh(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
+        co_await ensure_fresh_state(services, {}, std::min<SteadyTime>(ctx.deadline, services.clock.now() + kLoginCatchUpTimeout)));
   }
   const User* const user = login_code ? services.user_directory->find_user(login_code->user) : nullptr;
   if (user == nullptr || user->disabled || user->token_epoch != login_code->token_epoch) {
@@ -141,7 +141,7 @@ Task<Result<contract::LoginResponse>> log_in_with_code(ServiceContext& services,
   }
   record_audit(services, ctx, login_code->user, AuditAction::login, login_code->user);
   // No node stores codes. With this id and end, one logout ends all tokens of the code, and none lasts longer.
-  co_return make_token(services, login_code->user, sha256_hex(code).substr(0, 26), login_code->issued_at + services.jwt_expiration);
+  co_return make_token(services, login_code->user, sha256_hex(code).substr(0, 26), login_code->issued_at + services.token_lifetime);
 }
 
 contract::LoginResponse issue_login_token(ServiceContext& services, const RequestContext& ctx, const std::string& user,
@@ -179,7 +179,7 @@ Task<Result<CommitResult>> log_out(ServiceContext& services, const RequestContex
   auto& payload = *command.mutable_revoke_token();
   payload.set_token_id(ctx.caller->token_id);
   // A renewed token with the same id may be valid for longer than this one.
-  const Timestamp revoked_until = std::max(ctx.caller->expires_at, services.clock.wall_time() + services.jwt_expiration);
+  const Timestamp revoked_until = std::max(ctx.caller->expires_at, services.clock.wall_time() + services.token_lifetime);
   payload.set_expires_ms(revoked_until.time_since_epoch().count());
   payload.set_user(ctx.caller->name);
   co_return co_await commit_command(services, ctx, std::move(command));
@@ -213,7 +213,7 @@ Task<Result<CommitResult>> set_password(ServiceContext& services, const RequestC
   }));
   payload.set_password_hash(encrypt_credential(services, password_encryption_context(user), payload.password_hash()));
   // The caller's token may have been revoked while the password was hashed.
-  if (ctx.session) CO_TRYV(ctx.session->caller(services.user_directory, services.clock.wall_time()));
+  if (ctx.session) CO_TRYV(ctx.session->resolve_caller(services.user_directory, services.clock.wall_time()));
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 

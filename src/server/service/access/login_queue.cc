@@ -23,13 +23,13 @@ void LoginQueue::enqueue(Attempt attempt) {
   {
     const std::lock_guard lock(mutex_);
     Lane& lane = find_or_add_lane(attempt);
-    resize(lane, lane.bytes + attempt.memory_bytes);
-    lane.attempts.push_back(++sequence_);
-    waiting_.emplace(sequence_, QueuedAttempt{.attempt = std::move(attempt), .lane = &lane});
-    while (bytes_ > max_bytes_)
-      displaced.push_back(take(by_bytes_.rbegin()->second->attempts.back()));
-    if (active_tasks_ < threads_ && has_ready()) {
-      ++active_tasks_;
+    set_lane_bytes(lane, lane.memory_bytes + attempt.memory_bytes);
+    lane.attempt_ids.push_back(++sequence_);
+    attempts_by_id_.emplace(sequence_, QueuedAttempt{.attempt = std::move(attempt), .lane = &lane});
+    while (queued_bytes_ > max_bytes_)
+      displaced.push_back(take_attempt(lanes_by_bytes_.rbegin()->second->attempt_ids.back()));
+    if (active_task_count_ < thread_count_ && has_ready_lane()) {
+      ++active_task_count_;
       boost::asio::post(workers_, [this] { run_next_lane(); });
     }
   }
@@ -41,17 +41,17 @@ void LoginQueue::enqueue(Attempt attempt) {
 void LoginQueue::run_next_lane() {
   drop_expired();
   std::unique_lock lock(mutex_);
-  if (!has_ready()) {
-    --active_tasks_;
+  if (!has_ready_lane()) {
+    --active_task_count_;
     return;
   }
-  last_was_known_ = ready_new_.empty() || (!ready_known_.empty() && !last_was_known_);
-  auto& ready = last_was_known_ ? ready_known_ : ready_new_;
+  last_was_known_ = ready_new_lanes_.empty() || (!ready_known_lanes_.empty() && !last_was_known_);
+  auto& ready = last_was_known_ ? ready_known_lanes_ : ready_new_lanes_;
   Lane& lane = *ready.extract(ready.begin()).mapped();
   lane.is_running = true;
   bool hashed = false;
-  for (int count = 0; !hashed && count < kMaxLoginsPerBatch && !lane.attempts.empty(); ++count) {
-    Attempt attempt = take(lane.attempts.front());
+  for (int count = 0; !hashed && count < kMaxLoginsPerBatch && !lane.attempt_ids.empty(); ++count) {
+    Attempt attempt = take_attempt(lane.attempt_ids.front());
     lock.unlock();
     if (attempt.deadline.is_expired()) {
       attempt.on_done(fail(errors::ExpiredBeforeStart{}));
@@ -62,15 +62,15 @@ void LoginQueue::run_next_lane() {
     lock.lock();
   }
   lane.is_running = false;
-  lane.attempts.empty() ? remove(lane) : make_ready(lane);
+  lane.attempt_ids.empty() ? remove_lane(lane) : mark_ready(lane);
   boost::asio::post(workers_, [this] { run_next_lane(); });
 }
 
 // A suspicious line may get no turn for a long time.
 void LoginQueue::drop_expired() {
   std::unique_lock lock(mutex_);
-  while (!waiting_.empty() && waiting_.begin()->second.attempt.deadline.is_expired()) {
-    Attempt attempt = take(waiting_.begin()->first);
+  while (!attempts_by_id_.empty() && attempts_by_id_.begin()->second.attempt.deadline.is_expired()) {
+    Attempt attempt = take_attempt(attempts_by_id_.begin()->first);
     lock.unlock();
     attempt.on_done(fail(errors::ExpiredBeforeStart{}));
     lock.lock();
@@ -88,37 +88,37 @@ LoginQueue::Lane& LoginQueue::find_or_add_lane(const Attempt& attempt) {
     lane.isp_network = identity::isp_network(attempt.client_ip);
     ++lanes_per_isp_[lane.isp_network];
   }
-  make_ready(lane);
+  mark_ready(lane);
   return lane;
 }
 
-void LoginQueue::make_ready(Lane& lane) {
-  const std::size_t bytes = lane.bytes;
-  resize(lane, 0);  // by_bytes_ has the rank in its keys
+void LoginQueue::mark_ready(Lane& lane) {
+  const std::size_t bytes = lane.memory_bytes;
+  set_lane_bytes(lane, 0);  // lanes_by_bytes_ has the rank in its keys
   const std::size_t neighbours = lane.isp_network.empty() ? 0 : lanes_per_isp_.at(lane.isp_network);
-  lane.rank = {lockout_.network_failures(lane.client_ip) + neighbours, ++sequence_};
+  lane.rank = {lockout_.network_failure_count(lane.client_ip) + neighbours, ++sequence_};
   ready_lanes(lane).emplace(lane.rank, &lane);
-  resize(lane, bytes);
+  set_lane_bytes(lane, bytes);
 }
 
-void LoginQueue::resize(Lane& lane, std::size_t bytes) {
-  by_bytes_.erase({lane.bytes, lane.rank});
-  bytes_ = bytes_ - lane.bytes + bytes;
-  lane.bytes = bytes;
-  if (bytes > 0) by_bytes_.emplace(std::pair(bytes, lane.rank), &lane);
+void LoginQueue::set_lane_bytes(Lane& lane, std::size_t bytes) {
+  lanes_by_bytes_.erase({lane.memory_bytes, lane.rank});
+  queued_bytes_ = queued_bytes_ - lane.memory_bytes + bytes;
+  lane.memory_bytes = bytes;
+  if (bytes > 0) lanes_by_bytes_.emplace(std::pair(bytes, lane.rank), &lane);
 }
 
 // requires: it is the first or the last of its line.
-LoginQueue::Attempt LoginQueue::take(std::uint64_t number) {
-  QueuedAttempt taken = std::move(waiting_.extract(number).mapped());
+LoginQueue::Attempt LoginQueue::take_attempt(std::uint64_t attempt_id) {
+  QueuedAttempt taken = std::move(attempts_by_id_.extract(attempt_id).mapped());
   Lane& lane = *taken.lane;
-  lane.attempts.front() == number ? lane.attempts.pop_front() : lane.attempts.pop_back();
-  resize(lane, lane.bytes - taken.attempt.memory_bytes);
-  if (lane.attempts.empty() && !lane.is_running) remove(lane);
+  lane.attempt_ids.front() == attempt_id ? lane.attempt_ids.pop_front() : lane.attempt_ids.pop_back();
+  set_lane_bytes(lane, lane.memory_bytes - taken.attempt.memory_bytes);
+  if (lane.attempt_ids.empty() && !lane.is_running) remove_lane(lane);
   return std::move(taken.attempt);
 }
 
-void LoginQueue::remove(Lane& lane) {
+void LoginQueue::remove_lane(Lane& lane) {
   ready_lanes(lane).erase(lane.rank);
   if (!lane.isp_network.empty() && --lanes_per_isp_.at(lane.isp_network) == 0)
     lanes_per_isp_.erase(lane.isp_network);

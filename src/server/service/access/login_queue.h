@@ -41,10 +41,10 @@ class LoginQueue {
     std::move_only_function<void(Result<>)> on_done;
   };
 
-  // Uses up to `threads` threads of `workers`, which must be joined before this is destroyed.
-  LoginQueue(identity::Lockout& lockout, boost::asio::any_io_executor workers, std::size_t threads,
+  // Uses up to `thread_count` threads of `workers`, which must be joined before this is destroyed.
+  LoginQueue(identity::Lockout& lockout, boost::asio::any_io_executor workers, std::size_t thread_count,
              std::size_t max_bytes = std::size_t{128} << 20)
-      : lockout_(lockout), workers_(std::move(workers)), threads_(threads), max_bytes_(max_bytes) {}
+      : lockout_(lockout), workers_(std::move(workers)), thread_count_(thread_count), max_bytes_(max_bytes) {}
 
   void enqueue(Attempt attempt);
 
@@ -53,8 +53,8 @@ class LoginQueue {
   struct Lane {
     std::string name, client_ip;
     std::string isp_network;  // "" for known users
-    std::deque<std::uint64_t> attempts{};
-    std::size_t bytes = 0;
+    std::deque<std::uint64_t> attempt_ids{};
+    std::size_t memory_bytes = 0;
     Rank rank{};
     bool is_running = false;
   };
@@ -68,25 +68,25 @@ class LoginQueue {
 
   // These require the lock.
   Lane& find_or_add_lane(const Attempt& attempt);
-  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) { return lane.isp_network.empty() ? ready_known_ : ready_new_; }
-  bool has_ready() const { return !ready_known_.empty() || !ready_new_.empty(); }
-  void make_ready(Lane& lane);
-  void resize(Lane& lane, std::size_t bytes);
-  Attempt take(std::uint64_t number);
-  void remove(Lane& lane);
+  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) { return lane.isp_network.empty() ? ready_known_lanes_ : ready_new_lanes_; }
+  bool has_ready_lane() const { return !ready_known_lanes_.empty() || !ready_new_lanes_.empty(); }
+  void mark_ready(Lane& lane);
+  void set_lane_bytes(Lane& lane, std::size_t bytes);
+  Attempt take_attempt(std::uint64_t attempt_id);
+  void remove_lane(Lane& lane);
 
   identity::Lockout& lockout_;
   const boost::asio::any_io_executor workers_;
-  const std::size_t threads_, max_bytes_;
+  const std::size_t thread_count_, max_bytes_;
 
   std::mutex mutex_;                          // guards all that follows
   std::uint64_t sequence_ = 0;                // numbers logins and turns
-  std::map<std::uint64_t, QueuedAttempt> waiting_;  // the oldest first
+  std::map<std::uint64_t, QueuedAttempt> attempts_by_id_;  // the oldest first
   std::map<std::string, Lane> lanes_;         // those with logins or a running turn
   std::map<std::string, std::size_t> lanes_per_isp_;
-  std::map<Rank, Lane*> ready_known_, ready_new_;           // lines that wait for a turn
-  std::map<std::pair<std::size_t, Rank>, Lane*> by_bytes_;  // lines with logins
-  std::size_t bytes_ = 0, active_tasks_ = 0;                       // turns that are posted or run
+  std::map<Rank, Lane*> ready_known_lanes_, ready_new_lanes_;           // lines that wait for a turn
+  std::map<std::pair<std::size_t, Rank>, Lane*> lanes_by_bytes_;  // lines with logins
+  std::size_t queued_bytes_ = 0, active_task_count_ = 0;                       // turns that are posted or run
   bool last_was_known_ = false;
 };
 

@@ -30,11 +30,11 @@ Result<> RateLimiter::try_acquire(SteadyTime now) {
     next = std::max(current, now_ns) + interval_ns();
     if (next - now_ns > kBurstNanos) {
       const std::int64_t seconds = (next - now_ns - kBurstNanos + kNanosPerSecond - 1) / kNanosPerSecond;
-      return fail(errors::RateLimitExceeded{.limit = per_second_, .setting = setting_, .seconds = seconds},
+      return fail(errors::RateLimitExceeded{.limit = requests_per_second_, .setting = setting_name_, .seconds = seconds},
                   boost::json::serialize(boost::json::object{{"retry_after_seconds", seconds}}));
     }
   } while (!next_free_ns_.compare_exchange_weak(current, next, std::memory_order_relaxed));
-  admitted_.fetch_add(1, std::memory_order_relaxed);
+  admitted_count_.fetch_add(1, std::memory_order_relaxed);
   return {};
 }
 
@@ -51,11 +51,11 @@ bool RateLimiter::is_idle(SteadyTime now) const {
 }
 
 RateLimiterPtr RateLimiterRegistry::user_limiter(std::string_view name) {
-  return find_or_create(fmt::format("user {}", name), limits_.per_user, "limits.requests_per_user");
+  return find_or_create(fmt::format("user {}", name), limits_.per_user_rps, "limits.requests_per_user");
 }
 
 RateLimiterPtr RateLimiterRegistry::ip_limiter(std::string_view ip) {
-  return find_or_create(fmt::format("network {}", identity::client_network(ip)), limits_.per_ip,
+  return find_or_create(fmt::format("network {}", identity::client_network(ip)), limits_.per_ip_rps,
               "limits.requests_per_address");
 }
 

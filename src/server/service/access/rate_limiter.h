@@ -22,7 +22,7 @@ namespace cc::service {
 // The rate limit of one user or address, shared by all I/O threads of the node. Thread-safe, lock-free.
 class RateLimiter {
  public:
-  RateLimiter(std::uint64_t requests_per_second, std::string_view setting_name) : per_second_(requests_per_second), setting_(setting_name) {}
+  RateLimiter(std::uint64_t requests_per_second, std::string_view setting_name) : requests_per_second_(requests_per_second), setting_name_(setting_name) {}
 
   // exhausted, with details {"retry_after_seconds": N}, when the limit is exceeded. Refused requests do not count.
   Result<> try_acquire(SteadyTime now);
@@ -32,18 +32,18 @@ class RateLimiter {
 
   // For the exchange with other nodes: take_admitted_count() returns the number of requests that this node has admitted since
   // the last call, and add_remote_requests() adds those of other nodes.
-  std::uint64_t take_admitted_count() { return admitted_.exchange(0, std::memory_order_relaxed); }
+  std::uint64_t take_admitted_count() { return admitted_count_.exchange(0, std::memory_order_relaxed); }
   void add_remote_requests(std::uint64_t count, SteadyTime since);
 
  private:
-  std::int64_t interval_ns() const { return 1'000'000'000 / static_cast<std::int64_t>(per_second_); }
+  std::int64_t interval_ns() const { return 1'000'000'000 / static_cast<std::int64_t>(requests_per_second_); }
 
-  std::uint64_t per_second_;
-  std::string_view setting_;
+  std::uint64_t requests_per_second_;
+  std::string_view setting_name_;
   // When all admitted requests would be processed at the average rate, in ns of Mono. The difference to the current
   // time is the size of the burst.
   std::atomic<std::int64_t> next_free_ns_{0};
-  std::atomic<std::uint64_t> admitted_{0};
+  std::atomic<std::uint64_t> admitted_count_{0};
 };
 using RateLimiterPtr = std::shared_ptr<RateLimiter>;
 
@@ -51,7 +51,7 @@ using RateLimiterPtr = std::shared_ptr<RateLimiter>;
 class RateLimiterRegistry {
  public:
   struct Limits {
-    std::uint64_t per_user = 0, per_ip = 0;  // requests a second; 0: unlimited
+    std::uint64_t per_user_rps = 0, per_ip_rps = 0;  // requests a second; 0: unlimited
   };
   RateLimiterRegistry(Limits limits, const Clock& clock) : limits_(limits), clock_(clock) {}
 

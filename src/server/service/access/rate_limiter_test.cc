@@ -26,7 +26,7 @@ class RateLimitTest : public testing::Test {
   }
 
   ManualClock clock;
-  RateLimiterRegistry rates{{.per_user = 10, .per_ip = 0}, clock};
+  RateLimiterRegistry rates{{.per_user_rps = 10, .per_ip_rps = 0}, clock};
   RateLimiterPtr ann = rates.user_limiter("ann");
 };
 
@@ -44,7 +44,7 @@ TEST_F(RateLimitTest, ReportsWhenToRetryAndWhichSettingApplies) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
   EXPECT_THAT(refused.error().message, HasSubstr("limits.requests_per_user"));
-  EXPECT_EQ(refused.error().details, R"({"retry_after_seconds":1})");
+  EXPECT_EQ(refused.error().details_json, R"({"retry_after_seconds":1})");
 }
 
 TEST_F(RateLimitTest, AppliesToAllRequestsOfOneCaller) {
@@ -54,7 +54,7 @@ TEST_F(RateLimitTest, AppliesToAllRequestsOfOneCaller) {
 }
 
 TEST_F(RateLimitTest, AppliesToAllAddressesOfOneHost) {
-  RateLimiterRegistry by_address({.per_user = 0, .per_ip = 10}, clock);
+  RateLimiterRegistry by_address({.per_user_rps = 0, .per_ip_rps = 10}, clock);
   EXPECT_EQ(by_address.ip_limiter("2001:db8::1"), by_address.ip_limiter("2001:db8::2"));
   EXPECT_NE(by_address.ip_limiter("10.0.0.1"), by_address.ip_limiter("10.0.0.2"));
 }

@@ -17,7 +17,7 @@ bool has_same_permissions(const Result<identity::CallerPtr>& before, const Resul
 
 }  // namespace
 
-const Result<identity::CallerPtr>& Session::caller(const identity::UserDirectoryPtr& directory, Timestamp now) {
+const Result<identity::CallerPtr>& Session::resolve_caller(const identity::UserDirectoryPtr& directory, Timestamp now) {
   const bool expired = caller_ && *caller_ && (*caller_)->expires_at != Timestamp{} && now >= (*caller_)->expires_at;
   if (directory_ != directory || expired) {
     caller_ = find_caller(*directory, now);
@@ -35,9 +35,9 @@ void Session::record_key_use(Timestamp now) {
     return;
   }
   next_record_at_ = now + KeyUsageTracker::kRecordInterval;
-  key_usage_->record_use(parse_key_actor(user.name).id, now);
+  key_usage_->record_use(parse_access_key_actor(user.name).id, now);
   for (const std::string& name : user.access_key_names)
-    key_usage_->record_use(parse_key_actor(name).id, now);
+    key_usage_->record_use(parse_access_key_actor(name).id, now);
 }
 
 Result<identity::CallerPtr> Session::find_caller(const identity::UserDirectory& directory, Timestamp now) {
@@ -58,7 +58,7 @@ void Session::set_rate_limiters(RateLimiterRegistry& limiters) {
     user_limiter_ = limiters.user_limiter(owner().id());
 }
 
-void Session::wake() const {
+void Session::wake_waiters() const {
   for (const auto* wake : waiters_)
     (*wake)();
 }
@@ -75,31 +75,31 @@ std::size_t SessionCache::KeyHash::operator()(const Key& key) const noexcept {
   return hash(key.authorization) * 31 + hash(key.client_ip);
 }
 
-Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                   std::string_view client_ip, Timestamp now) {
-  return open(directory, authorization, std::nullopt, client_ip, now);
+  return get_or_create(directory, authorization, std::nullopt, client_ip, now);
 }
 
-Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, const AccessKey& key,
+Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key,
                                   std::string_view client_ip, Timestamp now) {
-  return open(directory, key.id, identity::Credential{.token = {}, .key_hash = key.secret_hash}, client_ip, now);
+  return get_or_create(directory, key.id, identity::Credential{.token_claims = {}, .access_key_hash = key.secret_hash}, client_ip, now);
 }
 
-Result<SessionPtr> SessionCache::open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+Result<SessionPtr> SessionCache::get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                                   std::optional<identity::Credential> credential, std::string_view client_ip, Timestamp now) {
   const bool is_signed = credential.has_value();
   if (const auto it = sessions_.find(Key{authorization, client_ip, is_signed}); it != sessions_.end()) {
-    const auto& caller = it->second->caller(directory, now);
+    const auto& caller = it->second->resolve_caller(directory, now);
     if (caller) return it->second;
     Error error = caller.error();
-    it->second->wake();
+    it->second->wake_waiters();
     sessions_.erase(it);
     return fail(std::move(error));
   }
   auto session = std::make_shared<Session>(authorization, client_ip, recently_revoked_);
   session->credential_ = std::move(credential);
   session->key_usage_ = key_usage_;
-  if (const auto& caller = session->caller(directory, now); !caller) return fail(caller.error());
+  if (const auto& caller = session->resolve_caller(directory, now); !caller) return fail(caller.error());
   if (limiters_ != nullptr) session->set_rate_limiters(*limiters_);
   if (sessions_.size() >= sweep_threshold_) evict_unused();
   sessions_.emplace(Key{session->authorization_, session->client_ip_, is_signed}, session);
@@ -120,11 +120,11 @@ void SessionCache::refresh(const identity::UserDirectoryPtr& directory, Timestam
       continue;
     }
     const auto before = session->caller_;
-    if (!has_same_permissions(before, session->caller(directory, now))) session->wake();
+    if (!has_same_permissions(before, session->resolve_caller(directory, now))) session->wake_waiters();
   }
 }
 
-void SessionCache::revoke(const identity::RevokedTokens& tokens, Timestamp now) {
+void SessionCache::revoke_tokens(const identity::RevokedTokens& tokens, Timestamp now) {
   if (recently_revoked_.size() >= revoked_sweep_threshold_) {
     // Expired tokens are refused anyway.
     std::erase_if(recently_revoked_, [&](const auto& token) { return token.second <= now; });
@@ -135,7 +135,7 @@ void SessionCache::revoke(const identity::RevokedTokens& tokens, Timestamp now) 
     const auto& caller = session->caller_;
     if (!caller || !tokens.contains((*caller)->token_id)) continue;
     session->directory_.reset();  // must be looked up again
-    session->wake();
+    session->wake_waiters();
   }
 }
 
@@ -143,13 +143,13 @@ void SessionCache::recheck_workloads() {
   for (const auto& [key, session] : sessions_) {
     if (!session->credential_->workload) continue;
     session->directory_.reset();  // must be looked up again
-    session->wake();
+    session->wake_waiters();
   }
 }
 
 void SessionCache::wake_all() const {
   for (const auto& [key, session] : sessions_)
-    session->wake();
+    session->wake_waiters();
 }
 
 void SessionCache::evict_unused() {

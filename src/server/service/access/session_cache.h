@@ -28,7 +28,7 @@ class Session {
 
   // The caller. It is looked up again when the directory has changed or the credential has expired. Counts as
   // a use of its access keys.
-  const Result<identity::CallerPtr>& caller(const identity::UserDirectoryPtr& directory, Timestamp now);
+  const Result<identity::CallerPtr>& resolve_caller(const identity::UserDirectoryPtr& directory, Timestamp now);
 
   const std::uint64_t id = next_reader_id();
 
@@ -52,7 +52,7 @@ class Session {
   friend class SessionCache;
   void set_rate_limiters(RateLimiterRegistry& limiters);
   Result<identity::CallerPtr> find_caller(const identity::UserDirectory& directory, Timestamp now);
-  void wake() const;
+  void wake_waiters() const;
   void record_key_use(Timestamp now);
 
   std::string authorization_, client_ip_;
@@ -80,13 +80,13 @@ class SessionCache {
   void set_rate_limiters(RateLimiterRegistry& limiters) { limiters_ = &limiters; }
   // The same for noting the uses of access keys.
   void set_key_usage_tracker(KeyUsageTracker& tracker) { key_usage_ = &tracker; }
-  const KeyUsageTracker* key_usage() const { return key_usage_; }
+  const KeyUsageTracker* key_usage_tracker() const { return key_usage_; }
 
   // `authorization` and `client_ip` as for UserDirectory::authenticate. Returns its error.
-  Result<SessionPtr> open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                           std::string_view client_ip, Timestamp now);
   // For an access key that was recognised by a signature; the key itself was not sent.
-  Result<SessionPtr> open(const identity::UserDirectoryPtr& directory, const AccessKey& key, std::string_view client_ip,
+  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, const AccessKey& key, std::string_view client_ip,
                           Timestamp now);
   // Whether this key has recently signed a request from this address.
   bool has_signed_session(const AccessKey& key, std::string_view client_ip) const {
@@ -99,7 +99,7 @@ class SessionCache {
   // is no longer valid or whose permissions have changed.
   void refresh(const identity::UserDirectoryPtr& directory, Timestamp now);
   // Ends the sessions of revoked tokens that are still valid in the directory, and wakes their waiting requests.
-  void revoke(const identity::RevokedTokens& tokens, Timestamp now);
+  void revoke_tokens(const identity::RevokedTokens& tokens, Timestamp now);
   // After an issuer has withdrawn a key: looks up the callers of workloads again, and wakes their waiting requests.
   void recheck_workloads();
   void wake_all() const;  // when the node stops, or mappings of names have changed
@@ -115,7 +115,7 @@ class SessionCache {
   struct KeyHash {
     std::size_t operator()(const Key& key) const noexcept;
   };
-  Result<SessionPtr> open(const identity::UserDirectoryPtr& directory, std::string_view authorization,
+  Result<SessionPtr> get_or_create(const identity::UserDirectoryPtr& directory, std::string_view authorization,
                           std::optional<identity::Credential> credential, std::string_view client_ip, Timestamp now);
   void evict_unused();
 

@@ -19,10 +19,10 @@ TEST(Sessions, ReuseTheSessionOfAVerifiedCredential) {
 TEST(Sessions, RejectAnExpiredTokenAlsoFromTheCache) {
   TestNode node;
   const std::string token = node.make_bearer_token("admin", std::chrono::minutes(5));
-  auto& services = node.context();
-  ASSERT_TRUE(services.sessions.open(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
+  auto& services = node.services();
+  ASSERT_TRUE(services.sessions.get_or_create(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
   node.clock().advance(std::chrono::minutes(6));
-  const auto session = services.sessions.open(services.user_directory, token, "10.0.0.1", node.clock().wall_time());
+  const auto session = services.sessions.get_or_create(services.user_directory, token, "10.0.0.1", node.clock().wall_time());
   ASSERT_FALSE(session);
   EXPECT_EQ(session.error().code, Code::unauthenticated);
 }
@@ -37,9 +37,9 @@ TEST(Sessions, RejectARevokedTokenAlsoFromTheCache) {
   command.mutable_revoke_token()->set_expires_ms(
       (node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
   node.must_propose(std::move(command));
-  auto& services = node.context();
-  EXPECT_FALSE(services.sessions.open(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
-  EXPECT_FALSE(before.session->caller(services.user_directory, node.clock().wall_time()));
+  auto& services = node.services();
+  EXPECT_FALSE(services.sessions.get_or_create(services.user_directory, token, "10.0.0.1", node.clock().wall_time()));
+  EXPECT_FALSE(before.session->resolve_caller(services.user_directory, node.clock().wall_time()));
 }
 
 TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
@@ -55,11 +55,11 @@ TEST(Sessions, RejectAKeyFromAnotherAddressAlsoFromTheCache) {
   application.mutable_put_application()->set_name("shop");
   node.must_propose(std::move(application));
   node.must_propose(std::move(command));
-  auto& services = node.context();
+  auto& services = node.services();
   const std::string bearer = "Bearer " + key.plaintext;
-  EXPECT_TRUE(services.sessions.open(services.user_directory, bearer, "10.0.0.1", node.clock().wall_time()));
-  EXPECT_FALSE(services.sessions.open(services.user_directory, bearer, "10.0.1.1", node.clock().wall_time()));
-  EXPECT_TRUE(services.sessions.open(services.user_directory, bearer, "10.0.0.2", node.clock().wall_time()));
+  EXPECT_TRUE(services.sessions.get_or_create(services.user_directory, bearer, "10.0.0.1", node.clock().wall_time()));
+  EXPECT_FALSE(services.sessions.get_or_create(services.user_directory, bearer, "10.0.1.1", node.clock().wall_time()));
+  EXPECT_TRUE(services.sessions.get_or_create(services.user_directory, bearer, "10.0.0.2", node.clock().wall_time()));
 }
 
 TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
@@ -74,19 +74,19 @@ TEST(Sessions, OfSignedRequestsAreNotFoundByTheIdOfTheirKey) {
   application.mutable_put_application()->set_name("shop");
   node.must_propose(std::move(application));
   node.must_propose(std::move(command));
-  auto& services = node.context();
+  auto& services = node.services();
   const Timestamp now = node.clock().wall_time();
-  ASSERT_TRUE(services.sessions.open(services.user_directory, services.user_directory->access_keys().at(0), "10.0.0.1", now));
-  EXPECT_FALSE(services.sessions.open(services.user_directory, key.id, "10.0.0.1", now));
+  ASSERT_TRUE(services.sessions.get_or_create(services.user_directory, services.user_directory->access_keys().at(0), "10.0.0.1", now));
+  EXPECT_FALSE(services.sessions.get_or_create(services.user_directory, key.id, "10.0.0.1", now));
 }
 
 TEST(Sessions, KeepOnlyUsedOnesBeyondTheLimit) {
   TestNode node;
-  auto& services = node.context();
+  auto& services = node.services();
   SessionCache sessions(4);
   std::vector<SessionPtr> held;
   const auto open = [&](int host) {
-    return *sessions.open(services.user_directory, "", "10.0.0." + std::to_string(host), node.clock().wall_time());
+    return *sessions.get_or_create(services.user_directory, "", "10.0.0." + std::to_string(host), node.clock().wall_time());
   };
   for (int i = 0; i < 4; ++i)
     open(i);
@@ -140,9 +140,9 @@ TEST(Sessions, WakeWaitingRequestsForChangesOfTeams) {
   };
   put("ann", "sales");
   EXPECT_EQ(vera.woken, 1);
-  const auto teams = node.context().user_directory->application_teams();
+  const auto teams = node.services().user_directory->application_teams();
   put("bob", "sales");
-  EXPECT_EQ(node.context().user_directory->application_teams(), teams) << "equal ones are not even compared by each session";
+  EXPECT_EQ(node.services().user_directory->application_teams(), teams) << "equal ones are not even compared by each session";
   EXPECT_EQ(vera.woken, 1);
   put("bob", "finance");
   EXPECT_EQ(vera.woken, 2);
@@ -153,29 +153,29 @@ TEST(Sessions, EndOnlyTheSessionsOfALoggedOutToken) {
   const std::string token = node.make_bearer_token("admin"), id = node.last_token_id(), other = node.make_bearer_token("admin");
   RequestContext ctx = node.make_context(token);
   SessionWaiter waiter(ctx.session), others(node.make_context(other).session);
-  const auto directory = node.context().user_directory;
+  const auto directory = node.services().user_directory;
   log::Command command;
   command.mutable_revoke_token()->set_token_id(id);
   command.mutable_revoke_token()->set_user("admin");
   command.mutable_revoke_token()->set_expires_ms(
       (node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
   node.must_propose(std::move(command));
-  EXPECT_EQ(node.context().user_directory, directory) << "the users were not read again";
+  EXPECT_EQ(node.services().user_directory, directory) << "the users were not read again";
   EXPECT_EQ(waiter.woken, 1);
   EXPECT_EQ(others.woken, 0);
-  EXPECT_FALSE(ctx.session->caller(node.context().user_directory, node.clock().wall_time()));
+  EXPECT_FALSE(ctx.session->resolve_caller(node.services().user_directory, node.clock().wall_time()));
   EXPECT_ANY_THROW(node.make_context(token));
   EXPECT_NO_THROW(node.make_context(other));
 
   node.create_user("ann", {});
-  EXPECT_NE(node.context().user_directory, directory);
+  EXPECT_NE(node.services().user_directory, directory);
   EXPECT_ANY_THROW(node.make_context(token)) << "the new directory knows";
 }
 
 TEST(Sessions, WakeAllWaitingRequestsAtShutdown) {
   TestNode node;
   SessionWaiter first(node.make_context(node.make_bearer_token("admin")).session), other(node.anonymous_context().session);
-  cancel_all_waits(node.context());
+  cancel_all_waits(node.services());
   EXPECT_EQ(first.woken, 1);
   EXPECT_EQ(other.woken, 1);
 }

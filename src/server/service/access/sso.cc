@@ -88,10 +88,10 @@ void audit_sso_failure(ServiceContext& services, const RequestContext& ctx, cons
 Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity) {
   RequestContext system = with_system_caller(ctx);
   // Like log_in(), it works at a voter that is cut off, unless the user must be created or changed.
-  if (const auto proof = co_await ensure_fresh(services, {}, ctx.deadline)) proof->attach_to(system);
+  if (const auto proof = co_await ensure_fresh_state(services, {}, ctx.deadline)) proof->attach_to(system);
   const std::string account = sso_account_id(identity);
-  if (!validate_text(services.limits, identity.display_name, "display name") ||
-      !validate_label(identity.display_name, "display name")) {
+  if (!validate_text_field(services.limits, identity.display_name, "display name") ||
+      !validate_display_text(identity.display_name, "display name")) {
     identity.display_name.clear();
   }
   normalize_sso_groups(identity.groups);
@@ -107,7 +107,7 @@ Task<Result<User>> provision_sso_user(ServiceContext& services, const RequestCon
 Task<Result<contract::LoginResponse>> log_in_with_sso(ServiceContext& services, const RequestContext& ctx, SsoIdentity identity) {
   CO_TRY(const User user, co_await provision_sso_user(services, ctx, std::move(identity)));
   // Only the provider can extend this login: it knows whether the person still has an account.
-  co_return issue_login_token(services, ctx, user.name, services.jwt_expiration);
+  co_return issue_login_token(services, ctx, user.name, services.token_lifetime);
 }
 
 }  // namespace cc::service

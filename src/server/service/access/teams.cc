@@ -108,12 +108,12 @@ Result<> authorize_member_roles(ServiceContext& services, const RequestContext& 
   return {};
 }
 
-Result<> validate_team_member(const Limits& limits, const contract::TeamMemberRequest& change) {
+Result<> validate_team_member(const SizeLimits& limits, const contract::TeamMemberRequest& change) {
   if (change.user.empty() == change.group.empty()) return fail(errors::TeamMemberUserOrGroup{});
   if (change.group.empty()) return validate_user_name(change.user, limits);
   // Groups are named by others, and can have slashes and blanks.
-  TRYV(validate_text(limits, change.group, "group"));
-  return validate_label(change.group, "group");
+  TRYV(validate_text_field(limits, change.group, "group"));
+  return validate_display_text(change.group, "group");
 }
 
 }  // namespace
@@ -150,7 +150,7 @@ Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const 
   const auto get_name = [](const Team& team) -> const std::string& { return team.name; };
   const auto is_visible = [&](const Team& team) { return visibility.can_see(team.name); };
   TRY(Page<Team> found, paginate_by_name(services.user_directory->teams(), page, get_name, is_visible));
-  Page<contract::TeamResponse> described{.next = found.next};
+  Page<contract::TeamResponse> described{.next_cursor = found.next_cursor};
   described.items = visibility.describe(std::move(found.items));
   return described;
 }
@@ -161,16 +161,16 @@ Result<contract::TeamResponse> read_team(ServiceContext& services, const Request
   return describe_team(services, ctx, request.name);
 }
 
-Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest change) {
-  const std::string& name = change.team.name;
+Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest request) {
+  const std::string& name = request.team.name;
   // Roles for the applications of a team end with it. So only an administrator of all users passes for a new one.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, AuditAction::team_put, name, name));
   CO_TRYV(validate_new_name(name, "team", services.limits.max_name_bytes));
-  if (change.description) CO_TRYV(validate_text(services.limits, *change.description, "description"));
+  if (request.description) CO_TRYV(validate_text_field(services.limits, *request.description, "description"));
   log::Command command;
   log::PutTeam& payload = *command.mutable_put_team();
   payload.set_name(name);
-  if (change.description) payload.set_description(*change.description);
+  if (request.description) payload.set_description(*request.description);
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
@@ -182,22 +182,22 @@ Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestCo
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest change,
+Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest request,
                                               bool remove) {
-  const std::string& name = change.team.name;
+  const std::string& name = request.team.name;
   const AuditAction action = remove ? AuditAction::team_remove_member : AuditAction::team_add_member;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name));
   CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
-  CO_TRYV(validate_team_member(services.limits, change));
+  CO_TRYV(validate_team_member(services.limits, request));
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     log::Command command;
     log::ChangeTeamMember& payload = *command.mutable_change_team_member();
     payload.set_team(name);
-    payload.set_name(change.group.empty() ? change.user : ldap::normalize_group_name(change.group));
-    payload.set_group(!change.group.empty());
-    payload.set_admin(change.admin);
+    payload.set_name(request.group.empty() ? request.user : ldap::normalize_group_name(request.group));
+    payload.set_group(!request.group.empty());
+    payload.set_admin(request.admin);
     payload.set_remove(remove);
     if (!remove) CO_TRYV(authorize_member_roles(services, ctx, payload));
     outcome = co_await propose(services, ctx, std::move(command));
@@ -209,37 +209,37 @@ Task<Result<CommitResult>> change_team_member(ServiceContext& services, const Re
   co_return result;
 }
 
-Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest change,
+Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest request,
                                              bool revoke) {
-  const std::string& name = change.team.name;
-  const Scope& scope = change.grant.scope;
+  const std::string& name = request.team.name;
+  const Scope& scope = request.grant.scope;
   const AuditAction action = revoke ? AuditAction::team_revoke : AuditAction::team_grant;
   // A role from another team would keep the administrators of this one from adding members.
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_users, action, name, name, scope.environment));
   if (!revoke) CO_TRYV(authorize_grant(services, ctx, action, name, scope));
   CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
-  CO_TRYV(validate_grant(services, change.grant, revoke));
+  CO_TRYV(validate_grant(services, request.grant, revoke));
   log::Command command;
   log::ChangeTeamGrant& payload = *command.mutable_change_team_grant();
   payload.set_team(name);
-  payload.set_role(std::string(to_string(change.grant.role)));
+  payload.set_role(std::string(to_string(request.grant.role)));
   state::scope_to_proto(scope, *payload.mutable_scope());
   payload.set_revoke(revoke);
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
-Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest change) {
-  const std::string& name = change.team.name;
+Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest request) {
+  const std::string& name = request.team.name;
   CO_TRYV(authorize_for_team(services, ctx, Permission::manage_environments, AuditAction::team_rules, name, name,
-                             change.environment));
+                             request.environment));
   CO_TRYV(validate_name(name, "team", services.limits.max_name_bytes));
-  CO_TRYV(validate_name(change.environment, "environment", services.limits.max_name_bytes));
-  EnvironmentChange rules{.name = change.environment,
-                          .approvals = change.approvals,
-                          .freezes = std::move(change.freezes),
-                          .added_freezes = std::move(change.added_freezes),
-                          .steps = std::move(change.steps)};
-  CO_TRYV(prepare_change_rules(services, rules));
+  CO_TRYV(validate_name(request.environment, "environment", services.limits.max_name_bytes));
+  EnvironmentUpdate rules{.name = request.environment,
+                          .approvals = request.approvals,
+                          .freezes = std::move(request.freezes),
+                          .added_freezes = std::move(request.added_freezes),
+                          .steps = std::move(request.steps)};
+  CO_TRYV(validate_and_resolve_rules(services, rules));
   log::Command command;
   log::PutTeamRules& payload = *command.mutable_put_team_rules();
   payload.set_team(name);

@@ -29,14 +29,14 @@ Result<contract::TeamResponse> describe_team(const ServiceContext& services, con
 Result<Page<contract::TeamResponse>> list_teams(ServiceContext& services, const RequestContext& ctx, const PageRequest& page);
 Result<contract::TeamResponse> read_team(ServiceContext& services, const RequestContext& ctx, const contract::TeamRef& request);
 
-Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest change);
+Task<Result<CommitResult>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest request);
 Task<Result<CommitResult>> delete_team(ServiceContext& services, const RequestContext& ctx, std::string name);
 // To add a member, the caller must be allowed to grant each role of the team.
-Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest change,
+Task<Result<CommitResult>> change_team_member(ServiceContext& services, const RequestContext& ctx, contract::TeamMemberRequest request,
                                               bool remove);
 // To grant a role, the caller must be allowed to grant it to a user. A team can give up each of its roles.
-Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest change,
+Task<Result<CommitResult>> change_team_grant(ServiceContext& services, const RequestContext& ctx, contract::TeamGrantRequest request,
                                              bool revoke);
-Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest change);
+Task<Result<CommitResult>> put_team_rules(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRulesRequest request);
 
 }  // namespace cc::service

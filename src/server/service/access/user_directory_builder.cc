@@ -11,37 +11,37 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, ide
   identity::ApplicationTeams teams;
   identity::ContentRules rules;
   for (Environment& environment : identity.environments) {
-    if (environment.steps) rules.rollout_teams[environment.name].emplace_back();
+    if (environment.steps) rules.rollout_teams_by_environment[environment.name].emplace_back();
     if (!environment.refuse_warnings.empty())
-      rules.refused_warnings.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
+      rules.refused_warnings_by_environment.emplace(std::move(environment.name), std::move(environment.refuse_warnings));
   }
   for (const Team& team : identity.teams) {
     for (const TeamRules& added : team.rules) {
-      if (added.steps) rules.rollout_teams[added.environment].push_back(team.name);
+      if (added.steps) rules.rollout_teams_by_environment[added.environment].push_back(team.name);
     }
   }
-  std::shared_ptr<const ConfigTeams> config_teams;
+  std::shared_ptr<const TeamByConfigName> config_teams;
   identity::PublicApplications public_applications;
   std::vector<std::string> applications;
   applications.reserve(identity.applications.size());
   for (Application& application : identity.applications) {
     applications.push_back(application.name);
-    if (!application.anonymous_read.empty()) public_applications.emplace(application.name, std::move(application.anonymous_read));
+    if (!application.anonymous_read_environments.empty()) public_applications.emplace(application.name, std::move(application.anonymous_read_environments));
     if (application.name == policy.shared_application && !application.config_teams.empty())
-      config_teams = std::make_shared<const ConfigTeams>(std::move(application.config_teams));
-    if (!application.parsers.empty()) rules.parsers.emplace(application.name, std::move(application.parsers));
+      config_teams = std::make_shared<const TeamByConfigName>(std::move(application.config_teams));
+    if (!application.parsers.empty()) rules.parsers_by_application.emplace(application.name, std::move(application.parsers));
     if (!application.team.empty()) teams.emplace(std::move(application.name), std::move(application.team));
   }
   if (policy.token_public_keys.empty()) policy.token_public_keys = std::move(identity.token_keys);
   const bool same_application_teams = previous && *previous->application_teams() == teams;
   identity::UserDirectory::Data content{
       .users = std::move(identity.users),
-      .keys = std::move(identity.access_keys),
+      .access_keys = std::move(identity.access_keys),
       .revoked_tokens = to_revoked_tokens(identity.revoked_tokens),
       .application_teams = same_application_teams
                                ? previous->application_teams()
                                : std::make_shared<const identity::ApplicationTeams>(std::move(teams)),
-      .rules = std::move(rules),
+      .content_rules = std::move(rules),
       .teams = std::move(identity.teams),
       .config_teams = std::move(config_teams),
       .applications = std::move(applications)};
@@ -55,13 +55,13 @@ identity::UserDirectoryPtr make_user_directory(state::IdentityData identity, ide
 
 identity::UserDirectoryPtr update_user_directory(state::IdentityUpdate update, const identity::AuthPolicy& policy,
                                                  const identity::UserDirectoryPtr& previous) {
-  if (update.is_full) return make_user_directory(std::move(update.rows), policy, previous);
-  identity::UserDirectory::Update changed{.changed_user_names = std::move(update.user_names),
-                                          .changed_key_ids = std::move(update.key_ids),
-                                          .users = std::move(update.rows.users),
-                                          .keys = std::move(update.rows.access_keys),
+  if (update.is_full) return make_user_directory(std::move(update.data), policy, previous);
+  identity::UserDirectory::Update changed{.changed_user_names = std::move(update.changed_user_names),
+                                          .changed_key_ids = std::move(update.changed_access_key_ids),
+                                          .users = std::move(update.data.users),
+                                          .access_keys = std::move(update.data.access_keys),
                                           .new_applications = std::move(update.new_applications)};
-  if (update.has_revoked_tokens) changed.revoked_tokens = to_revoked_tokens(update.rows.revoked_tokens);
+  if (update.has_revoked_tokens) changed.revoked_tokens = to_revoked_tokens(update.data.revoked_tokens);
   return std::make_shared<const identity::UserDirectory>(previous->with_update(std::move(changed)));
 }
 

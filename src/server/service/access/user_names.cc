@@ -26,7 +26,7 @@ bool looks_reserved(std::string_view name) {
 
 }  // namespace
 
-Result<> validate_user_name(const std::string& name, const Limits& limits) {
+Result<> validate_user_name(const std::string& name, const SizeLimits& limits) {
   TRYV(validate_name(name, "user name", limits.max_name_bytes));
   const bool is_reserved = name.starts_with(kReservedUserPrefix) ||
                            std::ranges::find(kReservedUserNames, std::string_view(name)) != kReservedUserNames.end();
@@ -34,7 +34,7 @@ Result<> validate_user_name(const std::string& name, const Limits& limits) {
   return fail(errors::UserNameReserved{.name = name});
 }
 
-Result<> validate_new_user_name(const std::string& name, const identity::Users& users, const Limits& limits) {
+Result<> validate_new_user_name(const std::string& name, const identity::Users& users, const SizeLimits& limits) {
   TRYV(validate_user_name(name, limits));
   TRYV(validate_nfc(name, "user name"));
   if (looks_reserved(name)) {

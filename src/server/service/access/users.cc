@@ -34,7 +34,7 @@ Result<> set_imported_hash(ServiceContext& services, std::string_view hash, log:
   if (!hash.empty()) TRYV(identity::validate_imported_hash(hash));
   out.set_create_only(true);
   out.set_password_hash(encrypt_credential(services, password_encryption_context(out.name()),
-                                         std::string(hash.empty() ? identity::kLockedHash : hash)));
+                                         std::string(hash.empty() ? identity::kLockedPasswordHash : hash)));
   return {};
 }
 
@@ -62,36 +62,36 @@ Result<User> read_user(ServiceContext& services, const RequestContext& ctx, cons
   return fail(errors::UnknownUser{.name = name});
 }
 
-Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest change) {
-  const User* existing = services.user_directory->find_user(change.name);
+Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest request) {
+  const User* existing = services.user_directory->find_user(request.name);
   const AuditAction action = existing != nullptr ? AuditAction::user_update : AuditAction::user_create;
-  CO_TRYV(authorize(services, ctx, Permission::manage_users, action, change.name));
-  CO_TRYV(validate_user_name(change.name, services.limits));
-  if (existing == nullptr) CO_TRYV(validate_new_user_name(change.name, services.user_directory->users(), services.limits));
-  if (change.display_name) CO_TRYV(validate_text(services.limits, *change.display_name, "display name"));
-  if (change.display_name) CO_TRYV(validate_label(*change.display_name, "display name"));
-  if (change.password && !services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
-  if (change.password) CO_TRYV(identity::validate_password(*change.password, change.name));
-  if (change.password && ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == change.name) {
+  CO_TRYV(authorize(services, ctx, Permission::manage_users, action, request.name));
+  CO_TRYV(validate_user_name(request.name, services.limits));
+  if (existing == nullptr) CO_TRYV(validate_new_user_name(request.name, services.user_directory->users(), services.limits));
+  if (request.display_name) CO_TRYV(validate_text_field(services.limits, *request.display_name, "display name"));
+  if (request.display_name) CO_TRYV(validate_display_text(*request.display_name, "display name"));
+  if (request.password && !services.allow_local_passwords) co_return fail(errors::LocalPasswordsOff{});
+  if (request.password) CO_TRYV(identity::validate_password(*request.password, request.name));
+  if (request.password && ctx.caller->kind == identity::Caller::Kind::user && ctx.caller->name == request.name) {
     co_return fail(errors::OwnPasswordNeedsCurrent{});
   }
-  if (existing != nullptr && change.password && uses_ldap(services, change.name))
-    co_return fail(errors::PasswordIsInLdap{.name = change.name});
-  if (change.password && change.password_hash) co_return fail(errors::PasswordAndHash{});
-  if (existing == nullptr && !change.password && !change.password_hash) {
-    co_return fail(errors::NewUserNeedsPassword{.name = change.name});
+  if (existing != nullptr && request.password && uses_ldap(services, request.name))
+    co_return fail(errors::PasswordIsInLdap{.name = request.name});
+  if (request.password && request.password_hash) co_return fail(errors::PasswordAndHash{});
+  if (existing == nullptr && !request.password && !request.password_hash) {
+    co_return fail(errors::NewUserNeedsPassword{.name = request.name});
   }
   log::Command command;
   auto& payload = *command.mutable_put_user();
-  payload.set_name(change.name);
-  if (change.display_name) payload.set_display_name(*change.display_name);
-  if (change.disabled) payload.set_disabled(*change.disabled);
-  if (change.password_hash) CO_TRYV(set_imported_hash(services, *change.password_hash, payload));
-  if (change.password) {
+  payload.set_name(request.name);
+  if (request.display_name) payload.set_display_name(*request.display_name);
+  if (request.disabled) payload.set_disabled(*request.disabled);
+  if (request.password_hash) CO_TRYV(set_imported_hash(services, *request.password_hash, payload));
+  if (request.password) {
     CO_TRY(*payload.mutable_password_hash(), co_await run_on_worker(services, ctx, WorkKind::password, [&](const Deadline&) {
-      return identity::hash_password(*change.password);
+      return identity::hash_password(*request.password);
     }));
-    payload.set_password_hash(encrypt_credential(services, password_encryption_context(change.name), payload.password_hash()));
+    payload.set_password_hash(encrypt_credential(services, password_encryption_context(request.name), payload.password_hash()));
   }
   co_return co_await commit_command(services, ctx, std::move(command));
 }

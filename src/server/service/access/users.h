@@ -24,7 +24,7 @@ Result<User> read_user(ServiceContext& services, const RequestContext& ctx, cons
 std::vector<Grant> visible_grants(const identity::Caller& caller, const User& user);
 
 // This cannot change the caller's own password.
-Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest change);
+Task<Result<CommitResult>> put_user(ServiceContext& services, const RequestContext& ctx, contract::PutUserRequest request);
 // Resets the counts of failed logins of the user, on all nodes.
 Task<Result<CommitResult>> unlock_user(ServiceContext& services, const RequestContext& ctx, std::string name);
 Task<Result<CommitResult>> delete_user(ServiceContext& services, const RequestContext& ctx, std::string name);

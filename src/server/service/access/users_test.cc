@@ -27,12 +27,12 @@ std::vector<std::string> user_names(const Page<User>& page) {
 class UsersTest : public testing::Test {
  protected:
   Result<CommitResult> put(const RequestContext& ctx, contract::PutUserRequest change) {
-    return node.run(put_user(node.context(), ctx, std::move(change)));
+    return node.run(put_user(node.services(), ctx, std::move(change)));
   }
   Result<CommitResult> change(const RequestContext& ctx, const std::string& user, Grant grant, bool revoke = false) {
-    return node.run(change_grant(node.context(), ctx, user, std::move(grant), revoke));
+    return node.run(change_grant(node.services(), ctx, user, std::move(grant), revoke));
   }
-  const User* find(std::string_view name) { return node.context().user_directory->find_user(name); }
+  const User* find(std::string_view name) { return node.services().user_directory->find_user(name); }
 
   TestNode node;
   RequestContext admin = node.admin_context();
@@ -58,10 +58,10 @@ TEST_F(UsersTest, KeepsConcurrentChangesOfOtherFields) {
   node.create_user("ann", {});
   const RequestContext slow = node.admin_context();
   const auto changing =
-      node.start(put_user(node.context(), slow, {.name = "ann", .display_name = "Ann", .password = "a new password"}));
+      node.start(put_user(node.services(), slow, {.name = "ann", .display_name = "Ann", .password = "a new password"}));
   EXPECT_FALSE(changing->done()) << "a worker hashes the password";
   ASSERT_TRUE(put(again(), {.name = "ann", .disabled = true}));
-  ASSERT_TRUE(changing->value());
+  ASSERT_TRUE(changing->wait_for_result());
   EXPECT_EQ(find("ann")->display_name, "Ann");
   EXPECT_TRUE(find("ann")->disabled);
 }
@@ -76,7 +76,7 @@ TEST_F(UsersTest, EndsAllTokensWhenThePasswordIsSet) {
   node.create_user("ann", {});
   const std::string token = node.make_bearer_token("ann");
   ASSERT_TRUE(put(again(), {.name = "ann", .password = "another password"}));
-  EXPECT_FALSE(node.context().user_directory->authenticate(token, "", node.clock().wall_time()));
+  EXPECT_FALSE(node.services().user_directory->authenticate(token, "", node.clock().wall_time()));
 }
 
 TEST_F(UsersTest, CreatesAUserOnceForARepeatedRequest) {
@@ -114,7 +114,7 @@ TEST_F(UsersTest, RejectsNewNamesThatLookLikeOthers) {
 
 TEST_F(UsersTest, RejectsInvalidNamesInDeletionsAndGrants) {
   for (const char* name : {"\xff", "", "a/b", "anonymous"}) {
-    EXPECT_EQ(node.run(delete_user(node.context(), again(), name)).error().code, Code::invalid_argument);
+    EXPECT_EQ(node.run(delete_user(node.services(), again(), name)).error().code, Code::invalid_argument);
     EXPECT_EQ(change(again(), name, everywhere(Role::viewer)).error().code, Code::invalid_argument);
   }
 }
@@ -123,17 +123,17 @@ TEST_F(UsersTest, ListsByNameInPages) {
   for (const char* name : {"dora", "ann", "carl", "bob"})
     node.create_user(name, {});
   PageRequest page{.limit = 2};
-  const auto first = list_users(node.context(), admin, page).value();
+  const auto first = list_users(node.services(), admin, page).value();
   EXPECT_THAT(user_names(first), ElementsAre("admin", "ann"));
-  page.cursor = first.next;
-  const auto second = list_users(node.context(), admin, page).value();
+  page.cursor = first.next_cursor;
+  const auto second = list_users(node.services(), admin, page).value();
   EXPECT_THAT(user_names(second), ElementsAre("bob", "carl"));
-  page.cursor = second.next;
-  const auto third = list_users(node.context(), admin, page).value();
+  page.cursor = second.next_cursor;
+  const auto third = list_users(node.services(), admin, page).value();
   EXPECT_THAT(user_names(third), ElementsAre("dora"));
-  EXPECT_EQ(third.next, "");
+  EXPECT_EQ(third.next_cursor, "");
   page.cursor = "not one of ours!";
-  EXPECT_EQ(list_users(node.context(), admin, page).error().code, Code::invalid_argument);
+  EXPECT_EQ(list_users(node.services(), admin, page).error().code, Code::invalid_argument);
 }
 
 TEST_F(UsersTest, RequiresAnAdministrator) {
@@ -142,12 +142,12 @@ TEST_F(UsersTest, RequiresAnAdministrator) {
   const RequestContext ann = node.make_context(node.make_bearer_token("ann"));
   EXPECT_EQ(put(ann, {.name = "bob", .disabled = true}).error().code, Code::permission_denied);
   EXPECT_EQ(put(ann, {.name = "carl", .password = "a good password"}).error().code, Code::permission_denied);
-  EXPECT_EQ(node.run(delete_user(node.context(), ann, "bob")).error().code, Code::permission_denied);
+  EXPECT_EQ(node.run(delete_user(node.services(), ann, "bob")).error().code, Code::permission_denied);
   EXPECT_EQ(change(ann, "ann", everywhere(Role::admin)).error().code, Code::permission_denied);
-  EXPECT_EQ(list_users(node.context(), ann, {}).error().code, Code::permission_denied);
-  EXPECT_EQ(read_user(node.context(), ann, "bob").error().code, Code::permission_denied);
-  EXPECT_EQ(read_user(node.context(), ann, "nobody").error().code, Code::permission_denied);
-  EXPECT_EQ(read_user(node.context(), ann, "ann").value().name, "ann") << "everyone may look at oneself";
+  EXPECT_EQ(list_users(node.services(), ann, {}).error().code, Code::permission_denied);
+  EXPECT_EQ(read_user(node.services(), ann, "bob").error().code, Code::permission_denied);
+  EXPECT_EQ(read_user(node.services(), ann, "nobody").error().code, Code::permission_denied);
+  EXPECT_EQ(read_user(node.services(), ann, "ann").value().name, "ann") << "everyone may look at oneself";
   std::vector<std::string> refused;
   for (const AuditRecord& record : node.audit_records({.actor = "ann", .outcome = "permission_denied"}))
     refused.push_back(record.action + " " + record.target);
@@ -157,14 +157,14 @@ TEST_F(UsersTest, RequiresAnAdministrator) {
 }
 
 TEST_F(UsersTest, KeepsTheLastAdministrator) {
-  EXPECT_EQ(node.run(delete_user(node.context(), again(), "admin")).error().code, Code::conflict);
+  EXPECT_EQ(node.run(delete_user(node.services(), again(), "admin")).error().code, Code::conflict);
   EXPECT_EQ(put(again(), {.name = "admin", .disabled = true}).error().code, Code::conflict);
   EXPECT_EQ(change(again(), "admin", everywhere(Role::admin), true).error().code, Code::conflict);
   node.create_user("ann", {in_application(Role::admin, "shop")});
-  EXPECT_EQ(node.run(delete_user(node.context(), again(), "admin")).error().code, Code::conflict)
+  EXPECT_EQ(node.run(delete_user(node.services(), again(), "admin")).error().code, Code::conflict)
       << "an administrator of one application is none of all";
   node.change_grant("ann", everywhere(Role::admin));
-  EXPECT_TRUE(node.run(delete_user(node.context(), again(), "admin")));
+  EXPECT_TRUE(node.run(delete_user(node.services(), again(), "admin")));
   EXPECT_EQ(find("admin"), nullptr);
 }
 
@@ -194,7 +194,7 @@ TEST_F(UsersTest, LetsAnApplicationAdministratorGrantRolesOnlyThere) {
             Code::permission_denied);
   EXPECT_EQ(change(node.make_context(token), "bob", everywhere(Role::viewer)).error().code, Code::permission_denied);
   EXPECT_EQ(change(node.make_context(token), "ann", everywhere(Role::admin)).error().code, Code::permission_denied);
-  EXPECT_TRUE(read_user(node.context(), node.make_context(token), "bob")) << "this is required to grant roles";
+  EXPECT_TRUE(read_user(node.services(), node.make_context(token), "bob")) << "this is required to grant roles";
   EXPECT_EQ(put(node.make_context(token), {.name = "bob", .disabled = true}).error().code, Code::permission_denied);
 }
 

@@ -42,7 +42,7 @@ void encode_journal_record(const JournalRecord& entry, std::uint64_t number, log
   item.set_target(record.target);
   item.set_outcome(record.outcome);
   item.set_message(record.message);
-  item.set_count(record.count);
+  item.set_count(record.attempt_count);
   if (entry.owner != record.actor) item.set_owner(entry.owner);
   item.set_forwarded_by(entry.forwarded_by);
   item.set_release_number(entry.release_number);
@@ -77,14 +77,14 @@ AuditJournal::AuditJournal(Path directory, consensus::Log& log, const Clock& clo
     const std::string name = it->path().filename().string();
     const auto number = parse_uint(std::string_view(name).substr(0, kFileNumberDigits), "file");
     if (!number) continue;
-    last_file_ = std::max(last_file_, *number);
+    last_file_number_ = std::max(last_file_number_, *number);
     files.push_back(name);
   }
   if (error && error != std::errc::no_such_file_or_directory)
     kJournalLog.error("cannot list the audit journal", {{"folder", directory_.string()}, {"reason", error.message()}});
   std::ranges::sort(files);
   for (const std::string& file : files)
-    load(file);
+    load_file(file);
   thread_ = std::thread([this] { run_proposer(); });
 }
 
@@ -98,7 +98,7 @@ AuditJournal::~AuditJournal() {
   thread_.join();
 }
 
-void AuditJournal::load(const std::string& file) {
+void AuditJournal::load_file(const std::string& file) {
   const auto content = read_file(directory_ / file);
   if (!content) {
     kJournalLog.error("cannot read the audit journal; the next start tries again", {{"reason", content.error()}});
@@ -113,7 +113,7 @@ void AuditJournal::load(const std::string& file) {
     if (bytes.size() != size || crc32(bytes) != get_little_endian<std::uint32_t>(rest.substr(4)) ||
         !records.ParseFromString(bytes))
       break;
-    enqueue({.file = file, .bytes = bytes, .records = static_cast<std::uint64_t>(records.records_size())});
+    enqueue({.file_name = file, .bytes = bytes, .record_count = static_cast<std::uint64_t>(records.records_size())});
     rest.remove_prefix(kFrameHeaderBytes + size);
   }
   if (rest.empty()) return;
@@ -123,9 +123,9 @@ void AuditJournal::load(const std::string& file) {
 
 // requires: the lock, or no thread yet
 void AuditJournal::enqueue(Frame frame) {
-  if (frame.records == 0) return;
+  if (frame.record_count == 0) return;
   frame.enqueued_at = clock_.now();
-  records_ += frame.records;
+  record_count_ += frame.record_count;
   frames_.push_back(std::move(frame));
 }
 
@@ -134,9 +134,9 @@ Result<> AuditJournal::append(std::span<const JournalRecord> records, FailurePol
   const bool is_new = needs_new_file_;
   if (is_new) {
     // The random part keeps the state from mistaking it for a file of an earlier data folder.
-    open_file_ = fmt::format("{:0{}}-{}", ++last_file_, kFileNumberDigits, random_id());
+    open_file_ = fmt::format("{:0{}}-{}", ++last_file_number_, kFileNumberDigits, random_id());
     files_.push_back(open_file_);
-    last_record_ = bytes_ = 0;
+    last_record_number_ = bytes_ = 0;
   }
   const std::string file = open_file_;
   lock.unlock();
@@ -147,9 +147,9 @@ Result<> AuditJournal::append(std::span<const JournalRecord> records, FailurePol
     const std::size_t count = std::min(records.size(), kMaxRecordsPerBatch);
     log::RecordAudit part;
     for (const JournalRecord& record : records.first(count))
-      encode_journal_record(record, ++last_record_, part);
+      encode_journal_record(record, ++last_record_number_, part);
     records = records.subspan(count);
-    frames.push_back({.file = file, .bytes = part.SerializeAsString(), .records = count});
+    frames.push_back({.file_name = file, .bytes = part.SerializeAsString(), .record_count = count});
     bytes += encode_frame(frames.back().bytes);
   } while (!records.empty());
   Result<> written = is_new ? make_directories(directory_, 0700) : Result<>();
@@ -170,7 +170,7 @@ Result<> AuditJournal::append(std::span<const JournalRecord> records, FailurePol
 AuditJournal::Backlog AuditJournal::backlog() const {
   const std::lock_guard lock(mutex_);
   if (frames_.empty()) return {};
-  return {.records = records_, .age = clock_.now() - frames_.front().enqueued_at};
+  return {.record_count = record_count_, .age = clock_.now() - frames_.front().enqueued_at};
 }
 
 void AuditJournal::wait_until_drained(std::chrono::milliseconds timeout) {
@@ -180,7 +180,7 @@ void AuditJournal::wait_until_drained(std::chrono::milliseconds timeout) {
 
 // Whether the log has all that the oldest file will ever have. requires: the lock
 bool AuditJournal::has_finished_file() const {
-  return !files_.empty() && files_.front() != open_file_ && (frames_.empty() || frames_.front().file != files_.front());
+  return !files_.empty() && files_.front() != open_file_ && (frames_.empty() || frames_.front().file_name != files_.front());
 }
 
 void AuditJournal::run_proposer() {
@@ -197,14 +197,14 @@ void AuditJournal::run_proposer() {
       continue;
     }
     if (frames_.empty()) return;
-    const std::string file = frames_.front().file;
+    const std::string file = frames_.front().file_name;
     std::string bytes;  // encoded messages are merged when they follow each other
     std::size_t frames = 0;
     std::uint64_t records = 0;
     for (const Frame& frame : frames_) {
-      if (frames > 0 && (frame.file != file || records + frame.records > kMaxRecordsPerBatch)) break;
+      if (frames > 0 && (frame.file_name != file || records + frame.record_count > kMaxRecordsPerBatch)) break;
       bytes += frame.bytes;
-      records += frame.records;
+      records += frame.record_count;
       ++frames;
     }
     lock.unlock();
@@ -221,7 +221,7 @@ void AuditJournal::run_proposer() {
       if (changed_.wait_for(lock, kProposalRetryDelay, [this] { return stopping_; })) return;
     }
     frames_.erase(frames_.begin(), frames_.begin() + static_cast<std::ptrdiff_t>(frames));
-    records_ -= records;
+    record_count_ -= records;
     changed_.notify_all();
   }
 }

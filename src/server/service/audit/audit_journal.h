@@ -40,7 +40,7 @@ class AuditJournal {
   Result<> append(std::span<const JournalRecord> records, FailurePolicy failure_policy);
 
   struct Backlog {
-    std::uint64_t records = 0;
+    std::uint64_t record_count = 0;
     SteadyTime::duration age{};  // of the oldest one
   };
   Backlog backlog() const;  // the records that the log does not have yet; thread-safe
@@ -49,12 +49,12 @@ class AuditJournal {
 
  private:
   struct Frame {
-    std::string file, bytes;  // an encoded log::RecordAudit
-    std::uint64_t records = 0;
+    std::string file_name, bytes;  // an encoded log::RecordAudit
+    std::uint64_t record_count = 0;
     SteadyTime enqueued_at{};
   };
 
-  void load(const std::string& file);
+  void load_file(const std::string& file);
   void enqueue(Frame frame);
   bool has_finished_file() const;
   void run_proposer();
@@ -64,7 +64,7 @@ class AuditJournal {
   consensus::Log& log_;
   const Clock& clock_;
   // Used only by append():
-  std::uint64_t last_file_ = 0, last_record_ = 0, bytes_ = 0;
+  std::uint64_t last_file_number_ = 0, last_record_number_ = 0, bytes_ = 0;
   bool needs_new_file_ = true;
   // Guarded by mutex_:
   mutable std::mutex mutex_;
@@ -72,7 +72,7 @@ class AuditJournal {
   std::deque<std::string> files_;  // names, oldest first
   std::string open_file_;          // gets more records
   std::deque<Frame> frames_;
-  std::uint64_t records_ = 0;  // in frames_
+  std::uint64_t record_count_ = 0;  // in frames_
   bool proposal_failed_ = false;       // the last proposal has failed
   bool stopping_ = false;
   std::thread thread_;

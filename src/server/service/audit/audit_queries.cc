@@ -32,33 +32,33 @@ void hide_checksums(const ServiceContext& services, const identity::Caller& call
   const bool is_secret = (published != nullptr && published->secret()) ||
                          (record.revision != 0 && record.revision <= services.purged_revision);
   if (record.action.starts_with("draft.") || is_secret ||
-      !caller.has_permission(Permission::read, ConfigAddress::from_parts(split_address(record.target))))
+      !caller.has_permission(Permission::read, ConfigAddress::from_parts(split_config_address(record.target))))
     remove_checksums(record);
 }
 
 // A comment on a config, and the error of a scheduled publish, can quote a content of the change request.
 void redact_draft_quotes(const identity::Caller& caller, AuditRecord& record) {
-  boost::json::object details = parse_object_or_empty(record.after);
+  boost::json::object details = parse_json_object_or_empty(record.after_json);
   std::size_t removed = 0;
   if (const boost::json::value* const key = details.if_contains("key"); key != nullptr && key->is_string()) {
-    const ConfigAddress config = ConfigAddress::from_parts(split_address(std::string_view(key->get_string())));
+    const ConfigAddress config = ConfigAddress::from_parts(split_config_address(std::string_view(key->get_string())));
     if (!caller.has_permission(Permission::read_draft, config)) removed += details.erase("text");
   }
   if (record.action == AuditAction::change_request_fail) {
-    const std::string_view environment = split_address(record.target).environment;
+    const std::string_view environment = split_config_address(record.target).environment;
     const auto is_readable = [&](const std::string& application) {
       return caller.has_permission(Permission::read_draft, environment, application);
     };
-    if (!std::ranges::all_of(parse_event_applications(record.after), is_readable)) removed += details.erase("why");
+    if (!std::ranges::all_of(parse_event_applications(record.after_json), is_readable)) removed += details.erase("why");
   }
-  if (removed != 0) record.after = boost::json::serialize(details);
+  if (removed != 0) record.after_json = boost::json::serialize(details);
 }
 
 // A comment belongs to the history of a config, and needs the same permission.
 Result<> add_comments(const state::Queries& queries, const RequestContext& ctx, std::vector<AuditRecord>& records) {
   for (AuditRecord& record : records) {
     if (!is_config_change(record)) continue;
-    const AddressParts scope = split_address(record.target);
+    const ConfigAddressParts scope = split_config_address(record.target);
     if (!ctx.caller->has_permission(Permission::read, scope.environment, scope.application)) continue;
     TRY(record.comment,
         queries.get_revision_comment(record.revision, std::string(scope.environment), std::string(scope.application)));
@@ -68,24 +68,24 @@ Result<> add_comments(const state::Queries& queries, const RequestContext& ctx, 
 
 // "key:ID" also finds the records of an access key with a name.
 std::string expand_actor(const ServiceContext& services, const std::string& actor) {
-  const KeyActor parsed = parse_key_actor(actor);
+  const AccessKeyActor parsed = parse_access_key_actor(actor);
   if (parsed.id.empty() || !parsed.name.empty()) return actor;
   const AccessKey* const key = services.user_directory->access_keys().find(parsed.id);
-  return key == nullptr ? actor : format_key_actor(key->id, key->name);
+  return key == nullptr ? actor : format_access_key_actor(key->id, key->name);
 }
 
 }  // namespace
 
 void remove_checksums(AuditRecord& record) {
-  strip_checksum_fields(record.before);
-  strip_checksum_fields(record.after);
+  strip_checksum_fields(record.before_json);
+  strip_checksum_fields(record.after_json);
 }
 
 Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& services, const RequestContext& ctx, AuditFilter filter,
                                                       PageRequest page) {
   // Without a slash, the target may be an environment, an application or a user.
   const std::string prefix = filter.target_prefix();
-  const AddressParts scope = filter.target.contains('/') ? split_address(prefix) : AddressParts{};
+  const ConfigAddressParts scope = filter.target.contains('/') ? split_config_address(prefix) : ConfigAddressParts{};
   // A user with the permission to publish in an application can see its audit records, including refused attempts.
   const bool publishes = !scope.application.empty() && ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(scope));
   // Whoever administers or audits a team sees its records, but not those of a user or an environment of the same name.
@@ -93,7 +93,7 @@ Task<Result<QueryResult<Page<AuditRecord>>>> list_audit_records(ServiceContext& 
                            !ctx.caller->has_permission(Permission::read_audit) &&
                            ctx.caller->has_permission_in_entire_scope(Permission::read_audit,
                                                        {.environment = {}, .application = {}, .team = filter.target});
-  if (audits_team) filter.team_changes = true;
+  if (audits_team) filter.team_changes_only = true;
   if (!publishes && !audits_team) {
     auto allowed = authorize(services, ctx, Permission::read_audit, AuditAction::audit_read, filter.target,
                              scope.environment, scope.application);

@@ -26,7 +26,7 @@ constexpr std::chrono::milliseconds kBudgetRefill{200};
 constexpr std::chrono::minutes kRepeatsRefill{1};
 constexpr std::size_t kMaxRejectionsPerOwner = 100;  // with their own target, in one write
 constexpr std::size_t kMaxAuditTextBytes = 1024;
-static_assert(kMaxAuditTextBytes > Limits{}.max_address_bytes(), "a record must have space for a whole key");
+static_assert(kMaxAuditTextBytes > SizeLimits{}.max_address_bytes(), "a record must have space for a whole key");
 
 std::string sanitize_audit_text(std::string_view text) {
   return escape_unprintable(text, kMaxAuditTextBytes);
@@ -62,7 +62,7 @@ AuditRecord make_audit_record(const ServiceContext& services, const RequestConte
           .action = std::string(to_string(action)),
           .target = std::string(target),
           .outcome = std::string(rejection != nullptr ? to_string(rejection->code) : "done"),
-          .message = format_audit_message(message, ctx.caller ? ctx.caller->workload : "")};
+          .message = format_audit_message(message, ctx.caller ? ctx.caller->workload_description : "")};
 }
 
 }  // namespace
@@ -70,20 +70,20 @@ AuditRecord make_audit_record(const ServiceContext& services, const RequestConte
 SteadyTime::duration AuditWriter::TokenBuckets::retry_delay(const std::string& owner, SteadyTime now) const {
   const auto found = full_at_.find(owner);
   const SteadyTime full_at = found == full_at_.end() ? now : std::max(found->second, now);
-  return std::max(full_at - now - refill_ * (static_cast<SteadyTime::rep>(size_) - 1), SteadyTime::duration::zero());
+  return std::max(full_at - now - refill_interval_ * (static_cast<SteadyTime::rep>(capacity_) - 1), SteadyTime::duration::zero());
 }
 
 void AuditWriter::TokenBuckets::consume(const std::string& owner, std::uint64_t tokens, SteadyTime now) {
   SteadyTime& full_at = full_at_.try_emplace(owner, now).first->second;
-  full_at = std::max(full_at, now) + refill_ * static_cast<SteadyTime::rep>(tokens);
+  full_at = std::max(full_at, now) + refill_interval_ * static_cast<SteadyTime::rep>(tokens);
 }
 
 AuditWriter::AuditWriter(Path directory, consensus::Log& log, const Clock& clock, AuditLimits limits)
     : clock_(clock),
       limits_(limits),
       journal_(std::move(directory), log, clock),
-      budgets_(limits.owner_budget, kBudgetRefill),
-      repeats_(limits.repeat_budget, kRepeatsRefill),
+      owner_budgets_(limits.owner_burst_records, kBudgetRefill),
+      repeat_budgets_(limits.repeat_burst_records, kRepeatsRefill),
       thread_([this] { run(); }) {}
 
 AuditWriter::~AuditWriter() {
@@ -102,26 +102,26 @@ void AuditWriter::record(AuditRecord record, std::string owner, std::string forw
   JournalRecord entry{.record = std::move(record), .owner = std::move(owner), .forwarded_by = std::move(forwarded_by)};
   const std::lock_guard lock(mutex_);
   if (successes_.empty() && rejections_.records.empty()) changed_.notify_all();
-  if (entry.record.action == AuditAction::login) ++counts_.logins[entry.record.outcome];
-  if (entry.record.outcome == to_string(Code::permission_denied)) ++counts_.denials;
+  if (entry.record.action == AuditAction::login) ++stats_.logins_by_outcome[entry.record.outcome];
+  if (entry.record.outcome == to_string(Code::permission_denied)) ++stats_.denial_count;
   if (entry.record.outcome != "done") return add_rejection(std::move(entry));
   // It has happened, and cannot be refused. Without its address, it is a repeat.
   if (!check_budget_locked(entry.owner)) entry.record.client_ip.clear();
   add_success(success_dedup_key(entry, entry.record.target, 0), entry.owner, [&] { return entry; }, successes_);
 }
 
-void AuditWriter::record_durably(const JournalRecord& prototype, const std::vector<Reveal>& reveals, Callback on_done) {
-  if (journal_.backlog().records >= limits_.max_backlog) return on_done(fail(errors::AuditBacklogFull{}));
+void AuditWriter::record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals, DoneCallback on_done) {
+  if (journal_.backlog().record_count >= limits_.max_backlog_records) return on_done(fail(errors::AuditBacklogFull{}));
   std::vector<Hash128> dedup_keys;
   dedup_keys.reserve(reveals.size());
-  for (const Reveal& reveal : reveals)
+  for (const SecretReveal& reveal : reveals)
     dedup_keys.push_back(success_dedup_key(prototype, reveal.target, reveal.release_number));
 
   std::unique_lock lock(mutex_);
   Result<> admitted;
   if (is_disk_stalled()) {
     admitted = fail(errors::AuditDiskFails{});
-  } else if (!std::ranges::all_of(dedup_keys, [&](const Hash128& key) { return recent_.contains(key); })) {
+  } else if (!std::ranges::all_of(dedup_keys, [&](const Hash128& key) { return recent_records_.contains(key); })) {
     admitted = check_budget_locked(prototype.owner);
   }
   if (admitted) {
@@ -136,7 +136,7 @@ void AuditWriter::record_durably(const JournalRecord& prototype, const std::vect
     }
     // A repeat that is only counted waits, too: the record of the first one may not be written yet.
     if (!reveals_.empty() || writing_since_) {
-      waiting_.push_back(std::move(on_done));
+      pending_callbacks_.push_back(std::move(on_done));
       changed_.notify_all();
       return;
     }
@@ -148,20 +148,20 @@ void AuditWriter::record_durably(const JournalRecord& prototype, const std::vect
 void AuditWriter::add_success(const Hash128& dedup_key, const std::string& owner,
                               const std::function<JournalRecord()>& make_record, std::vector<JournalRecord>& out) {
   const SteadyTime now = clock_.now();
-  const auto [it, is_new] = recent_.try_emplace(dedup_key);
+  const auto [it, is_new] = recent_records_.try_emplace(dedup_key);
   if (is_new) {
-    expiry_.emplace_back(now + kRepeatWindow, dedup_key);
-  } else if (repeats_.retry_delay(owner, now) == SteadyTime::duration::zero()) {
-    repeats_.consume(owner, 1, now);
+    expiry_queue_.emplace_back(now + kRepeatWindow, dedup_key);
+  } else if (repeat_budgets_.retry_delay(owner, now) == SteadyTime::duration::zero()) {
+    repeat_budgets_.consume(owner, 1, now);
   } else {
     if (it->second) {
-      ++it->second->record.count;
+      ++it->second->record.attempt_count;
     } else {
       it->second = std::make_unique<JournalRecord>(make_record());
     }
     return;
   }
-  budgets_.consume(owner, 1, now);
+  owner_budgets_.consume(owner, 1, now);
   out.push_back(make_record());
 }
 
@@ -169,24 +169,24 @@ void AuditWriter::add_success(const Hash128& dedup_key, const std::string& owner
 void AuditWriter::flush_repeats(bool force) {
   const SteadyTime now = clock_.now();
   const auto take = [&](std::unique_ptr<JournalRecord>& repeats) {
-    budgets_.consume(repeats->owner, 1, now);
+    owner_budgets_.consume(repeats->owner, 1, now);
     successes_.push_back(std::move(*repeats));
     repeats.reset();
   };
-  while (!expiry_.empty() && expiry_.front().first <= now) {
-    const auto it = recent_.find(expiry_.front().second);
-    expiry_.pop_front();
+  while (!expiry_queue_.empty() && expiry_queue_.front().first <= now) {
+    const auto it = recent_records_.find(expiry_queue_.front().second);
+    expiry_queue_.pop_front();
     // Repeats are admitted without a budget. With an empty one that must end, or they would cause records for ever.
     const bool should_extend = it->second && check_budget_locked(it->second->owner).has_value();
     if (it->second) take(it->second);
     if (should_extend) {
-      expiry_.emplace_back(now + kRepeatWindow, it->first);
+      expiry_queue_.emplace_back(now + kRepeatWindow, it->first);
     } else {
-      recent_.erase(it);
+      recent_records_.erase(it);
     }
   }
   if (!force) return;
-  for (auto& [dedup_key, repeats] : recent_) {
+  for (auto& [dedup_key, repeats] : recent_records_) {
     if (repeats) take(repeats);
   }
 }
@@ -205,19 +205,19 @@ void AuditWriter::add_rejection(JournalRecord rejection) {
         fmt::format("further refusals of {} and its access keys, with any action and target", rejection.owner);
   }
   if (const auto equal = rejections_.index.find(dedup_key); equal != rejections_.index.end()) {
-    ++rejections_.records[equal->second].record.count;
+    ++rejections_.records[equal->second].record.attempt_count;
     return;
   }
   if (is_anonymous) {
     if (rejections_.anonymous_count >= std::max<std::size_t>(limits_.max_rejections_per_flush / 20, 1)) {
-      ++rejections_.dropped_anonymous;
+      ++rejections_.dropped_anonymous_count;
       return;
     }
     ++rejections_.anonymous_count;
   } else {
     // Each owner has room for a few, whatever the others send.
     if (rejections_.records.size() - rejections_.anonymous_count >= limits_.max_rejections_per_flush && owner_count >= limits_.max_rejections_per_flush / 50) {
-      ++rejections_.dropped;
+      ++rejections_.dropped_count;
       return;
     }
     ++rejections_.count_by_owner[rejection.owner];
@@ -230,7 +230,7 @@ void AuditWriter::take_rejections(std::vector<JournalRecord>& out) {
   RejectionBatch batch = std::exchange(rejections_, {});
   std::ranges::move(batch.records, std::back_inserter(out));
   for (const auto& [actor, dropped] :
-       {std::pair("system", batch.dropped), std::pair("anonymous", batch.dropped_anonymous)}) {
+       {std::pair("system", batch.dropped_count), std::pair("anonymous", batch.dropped_anonymous_count)}) {
     if (dropped == 0) continue;
     out.push_back({.record = {.time = clock_.wall_time(),
                                .actor = actor,
@@ -242,7 +242,7 @@ void AuditWriter::take_rejections(std::vector<JournalRecord>& out) {
 }
 
 Result<> AuditWriter::check_budget_locked(const std::string& owner) const {
-  const auto seconds = std::chrono::ceil<std::chrono::seconds>(budgets_.retry_delay(owner, clock_.now())).count();
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(owner_budgets_.retry_delay(owner, clock_.now())).count();
   if (seconds == 0) return {};
   return fail(errors::AuditBudgetUsed{.owner = owner, .seconds = seconds},
               fmt::format(R"({{"retry_after_seconds":{}}})", seconds));
@@ -256,12 +256,12 @@ Result<> AuditWriter::check_budget(const std::string& owner) const {
 void AuditWriter::charge_budget(const std::string& owner, std::uint64_t record_count) {
   if (record_count == 0) return;
   const std::lock_guard lock(mutex_);
-  budgets_.consume(owner, record_count, clock_.now());
+  owner_budgets_.consume(owner, record_count, clock_.now());
 }
 
-AuditWriter::Counts AuditWriter::counts() const {
+AuditWriter::Stats AuditWriter::stats() const {
   const std::lock_guard lock(mutex_);
-  return counts_;
+  return stats_;
 }
 
 bool AuditWriter::is_disk_stalled() const {
@@ -271,9 +271,9 @@ bool AuditWriter::is_disk_stalled() const {
 AuditWriter::Status AuditWriter::status() const {
   const AuditJournal::Backlog backlog = journal_.backlog();
   const std::lock_guard lock(mutex_);
-  return {.backlog = backlog.records,
+  return {.backlog_records = backlog.record_count,
           .is_disk_failing = write_failed_ || is_disk_stalled(),
-          .is_log_lagging = backlog.records >= limits_.max_backlog || backlog.age > kLogLagThreshold};
+          .is_log_lagging = backlog.record_count >= limits_.max_backlog_records || backlog.age > kLogLagThreshold};
 }
 
 void AuditWriter::flush() {
@@ -288,7 +288,7 @@ void AuditWriter::flush() {
 void AuditWriter::run() {
   std::unique_lock lock(mutex_);
   const auto should_flush = [this] { return stopping_ || flushes_requested_ > flushes_completed_; };
-  const auto is_urgent = [&] { return should_flush() || !waiting_.empty(); };
+  const auto is_urgent = [&] { return should_flush() || !pending_callbacks_.empty(); };
   const auto has_buffered = [this] { return !successes_.empty() || !rejections_.records.empty(); };
   SteadyTime due = SteadyTime::clock::now() + limits_.flush_interval;
   for (bool is_last = false; !is_last;) {
@@ -305,10 +305,10 @@ void AuditWriter::run() {
     if (force || SteadyTime::clock::now() >= due) {
       records = std::exchange(successes_, {});
       // Anybody can cause refusals. They stay here, where they are combined, and do not fill the backlog.
-      if (force || journal_.backlog().records <= limits_.max_backlog / 10) take_rejections(records);
+      if (force || journal_.backlog().record_count <= limits_.max_backlog_records / 10) take_rejections(records);
       due = SteadyTime::clock::now() + limits_.flush_interval;
     }
-    if (!records.empty() || !waiting_.empty() || write_failed_) write(lock, records);
+    if (!records.empty() || !pending_callbacks_.empty() || write_failed_) write(lock, records);
     if (std::exchange(flushes_completed_, served) != served) changed_.notify_all();
   }
 }
@@ -317,7 +317,7 @@ void AuditWriter::run() {
 void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& records) {
   using enum AuditJournal::FailurePolicy;
   const std::vector<JournalRecord> reveals = std::exchange(reveals_, {});
-  std::vector<Callback> waiting = std::exchange(waiting_, {});
+  std::vector<DoneCallback> waiting = std::exchange(pending_callbacks_, {});
   const bool tests_disk = write_failed_ && reveals.empty();
   writing_since_ = SteadyTime::clock::now();
   lock.unlock();
@@ -331,15 +331,15 @@ void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<Jo
   write_failed_ = !written;
   if (!written) {
     // Their records may be missing. So no request may rely on them, also none that has come meanwhile.
-    std::ranges::move(waiting_, std::back_inserter(waiting));
-    waiting_.clear();
+    std::ranges::move(pending_callbacks_, std::back_inserter(waiting));
+    pending_callbacks_.clear();
     reveals_.clear();
     flush_repeats(true);
-    recent_.clear();
-    expiry_.clear();
+    recent_records_.clear();
+    expiry_queue_.clear();
   }
   lock.unlock();
-  for (Callback& on_done : waiting)
+  for (DoneCallback& on_done : waiting)
     on_done(written ? Result<>() : Result<>(fail(errors::AuditDiskFails{})));
   lock.lock();
 }
@@ -356,7 +356,7 @@ void record_audit(const ServiceContext& services, const RequestContext& ctx, std
                        is_caller ? ctx.owner().id() : "", ctx.forwarded_by);
 }
 
-Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<Reveal> reveals) {
+Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ctx, std::vector<SecretReveal> reveals) {
   if (reveals.empty() || ctx.caller->kind != identity::Caller::Kind::user) co_return Result<>{};
   std::ranges::sort(reveals);
   reveals.erase(std::ranges::unique(reveals).begin(), reveals.end());
@@ -366,7 +366,7 @@ Task<Result<>> record_reveals(ServiceContext& services, const RequestContext& ct
       .record = make_audit_record(services, ctx, ctx.caller->name, AuditAction::config_reveal, "", nullptr),
       .owner = audit_budget_key(ctx, is_emergency),
       .forwarded_by = ctx.forwarded_by};
-  const auto recorded = co_await await_log(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
+  const auto recorded = co_await await_log_response(services, ctx.deadline, [&](auto, consensus::Log::ResponseCallback response) {
     services.audit.record_durably(prototype, reveals, [response = std::move(response)](Result<> written) mutable {
       response(written ? Result<std::string>("") : Result<std::string>(fail(std::move(written).error())));
     });

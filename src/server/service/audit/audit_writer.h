@@ -43,9 +43,9 @@ namespace cc::service {
 struct AuditLimits {
   std::chrono::milliseconds flush_interval{200};  // between two writes of records for which no request waits
   std::size_t max_rejections_per_flush = 500;            // records in one such write
-  std::uint64_t max_backlog = 200'000;       // with so many records in the journal, reveals are refused
-  std::uint64_t owner_budget = 50'000;         // lasting records of one owner at once; then five per second
-  std::uint64_t repeat_budget = 1000;          // of them, for events that equal a recent one; then one per minute
+  std::uint64_t max_backlog_records = 200'000;       // with so many records in the journal, reveals are refused
+  std::uint64_t owner_burst_records = 50'000;         // lasting records of one owner at once; then five per second
+  std::uint64_t repeat_burst_records = 1000;          // of them, for events that equal a recent one; then one per minute
 };
 
 class AuditWriter {
@@ -57,20 +57,20 @@ class AuditWriter {
   // `owner` and `forwarded_by` as in JournalRecord.
   void record(AuditRecord record, std::string owner = {}, std::string forwarded_by = {});
   // Makes a record like `prototype` for each reveal. Calls `on_done` once, on any thread: see record_reveals().
-  using Callback = std::move_only_function<void(Result<>)>;
-  void record_durably(const JournalRecord& prototype, const std::vector<Reveal>& reveals, Callback on_done);
+  using DoneCallback = std::move_only_function<void(Result<>)>;
+  void record_durably(const JournalRecord& prototype, const std::vector<SecretReveal>& reveals, DoneCallback on_done);
 
   // For changes, whose records the state writes. `exhausted` if the owner has used up its budget.
   Result<> check_budget(const std::string& owner) const;
   void charge_budget(const std::string& owner, std::uint64_t record_count);
 
-  struct Counts {
-    std::map<std::string, std::uint64_t> logins;  // by outcome, with the names of the audit records
-    std::uint64_t denials = 0;                    // number of requests with permission_denied
+  struct Stats {
+    std::map<std::string, std::uint64_t> logins_by_outcome;  // by outcome, with the names of the audit records
+    std::uint64_t denial_count = 0;                    // number of requests with permission_denied
   };
-  Counts counts() const;  // since the start of this node
+  Stats stats() const;  // since the start of this node
   struct Status {
-    std::uint64_t backlog = 0;  // records
+    std::uint64_t backlog_records = 0;  // records
     bool is_disk_failing = false;    // or hangs
     bool is_log_lagging = false;      // the backlog is full, or older than a minute
   };
@@ -81,13 +81,13 @@ class AuditWriter {
   // A token bucket for each owner. One that is not empty can be overdrawn, so a request is never too large for it.
   class TokenBuckets {
    public:
-    TokenBuckets(std::uint64_t size, SteadyTime::duration refill) : size_(size), refill_(refill) {}
+    TokenBuckets(std::uint64_t capacity, SteadyTime::duration refill_interval) : capacity_(capacity), refill_interval_(refill_interval) {}
     SteadyTime::duration retry_delay(const std::string& owner, SteadyTime now) const;  // zero if it is not empty
     void consume(const std::string& owner, std::uint64_t tokens, SteadyTime now);
 
    private:
-    std::uint64_t size_;
-    SteadyTime::duration refill_;  // of one token
+    std::uint64_t capacity_;
+    SteadyTime::duration refill_interval_;  // of one token
     std::unordered_map<std::string, SteadyTime> full_at_;
   };
   struct RejectionBatch {
@@ -95,7 +95,7 @@ class AuditWriter {
     std::unordered_map<std::string, std::size_t> index;     // in `records`, by what makes refusals equal
     std::unordered_map<std::string, std::size_t> count_by_owner;  // number of records, by known owner
     std::size_t anonymous_count = 0;                           // number of records of unauthenticated clients
-    std::uint64_t dropped = 0, dropped_anonymous = 0;
+    std::uint64_t dropped_count = 0, dropped_anonymous_count = 0;
   };
 
   // These require the lock.
@@ -117,14 +117,14 @@ class AuditWriter {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<JournalRecord> reveals_;
-  std::vector<Callback> waiting_;             // for `reveals_`, and for those that are being written
+  std::vector<DoneCallback> pending_callbacks_;             // for `reveals_`, and for those that are being written
   std::vector<JournalRecord> successes_;  // for which no request waits
   RejectionBatch rejections_;
   // The recent successes, each with the record that counts its repeats, or null; and when they expire, in order.
-  std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_;
-  std::deque<std::pair<SteadyTime, Hash128>> expiry_;
-  TokenBuckets budgets_, repeats_;
-  Counts counts_;
+  std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_records_;
+  std::deque<std::pair<SteadyTime, Hash128>> expiry_queue_;
+  TokenBuckets owner_budgets_, repeat_budgets_;
+  Stats stats_;
   std::optional<SteadyTime> writing_since_;
   bool write_failed_ = false;
   std::uint64_t flushes_requested_ = 0, flushes_completed_ = 0;  // numbers of calls of flush()

@@ -31,7 +31,7 @@ void flush(TestNode& node, AuditWriter& trail) {
 // Writes refusals and logins only when it is flushed. Its folder is a base, because it must outlive the writer.
 struct StandaloneWriter : TempDirectory, AuditWriter {
   explicit StandaloneWriter(TestNode& node, AuditLimits limits = {})
-      : AuditWriter(path() / "audit", node.context().log, node.clock(), only_when_flushed(limits)) {}
+      : AuditWriter(path() / "audit", node.services().log, node.clock(), only_when_flushed(limits)) {}
   static AuditLimits only_when_flushed(AuditLimits limits) {
     limits.flush_interval = std::chrono::hours(1);
     return limits;
@@ -40,7 +40,7 @@ struct StandaloneWriter : TempDirectory, AuditWriter {
 
 // The user looks at the configs named `first` to `last`.
 Result<> reveal_range(AuditWriter& trail, const std::string& user, int first, int last) {
-  std::vector<Reveal> reveals;
+  std::vector<SecretReveal> reveals;
   for (int i = first; i <= last; ++i)
     reveals.push_back({.target = std::to_string(i), .release_number = 7});
   std::promise<Result<>> written;
@@ -54,7 +54,7 @@ Result<> reveal_range(AuditWriter& trail, const std::string& user, int first, in
 std::vector<std::uint64_t> record_counts(TestNode& node, const AuditFilter& filter) {
   std::vector<std::uint64_t> counts;
   for (const AuditRecord& record : node.audit_records(filter))
-    counts.push_back(record.count);
+    counts.push_back(record.attempt_count);
   return counts;
 }
 
@@ -71,19 +71,19 @@ TEST(AuditWriter, HasARevealOnDiskWhenItAnswersAndStoresItOnce) {
   ASSERT_TRUE(append_to_file(torn, "half of a frame", 0600));
   for (const auto& [at, name] : {std::pair(&other, "lost"), std::pair(&node, "known")}) {
     {
-      AuditWriter restarted(after_crash.path() / name, at->context().log, at->clock());
+      AuditWriter restarted(after_crash.path() / name, at->services().log, at->clock());
       flush(*at, restarted);
     }
     const auto records = at->audit_records({.actor = "vera"});
     ASSERT_EQ(records.size(), 2u) << name;
-    EXPECT_EQ(records[0].after, R"({"version":7})");
+    EXPECT_EQ(records[0].after_json, R"({"version":7})");
     EXPECT_TRUE(std::filesystem::is_empty(after_crash.path() / name));
   }
 }
 
 TEST(AuditWriter, RefusesRevealsWhileTheDiskFailsButKeepsOtherRecords) {
   TestNode node;
-  StandaloneWriter trail(node, {.repeat_budget = 1});
+  StandaloneWriter trail(node, {.repeat_burst_records = 1});
   ASSERT_TRUE(write_file(trail.path() / "audit", "not a folder"));
   for (int attempt = 0; attempt < 3; ++attempt) {
     const Result<> revealed = reveal_range(trail, "vera", 1, 1);
@@ -105,18 +105,18 @@ TEST(AuditWriter, RefusesRevealsWhileTheBacklogIsFullAndSendsItInParts) {
   TestNode node;
   const auto stored = [&] {
     node.audit_records();
-    return node.queries().counts().value().audit_records;
+    return node.queries().count_rows().value().audit_records;
   };
   const std::uint64_t before = stored();
-  StandaloneWriter trail(node, {.max_backlog = 2500});
+  StandaloneWriter trail(node, {.max_backlog_records = 2500});
   // The log cannot answer while the test does not run the I/O thread.
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 2500));
   const Result<> revealed = reveal_range(trail, "li", 1, 1);
   EXPECT_TRUE(!revealed && revealed.error().is<errors::AuditBacklogFull>());
-  EXPECT_EQ(trail.status().backlog, 2500u);
+  EXPECT_EQ(trail.status().backlog_records, 2500u);
   EXPECT_TRUE(trail.status().is_log_lagging);
 
-  node.run_until([&] { return trail.status().backlog == 0; });
+  node.run_until([&] { return trail.status().backlog_records == 0; });
   EXPECT_TRUE(reveal_range(trail, "li", 1, 1));
   flush(node, trail);
   EXPECT_EQ(stored(), before + 2501);
@@ -124,7 +124,7 @@ TEST(AuditWriter, RefusesRevealsWhileTheBacklogIsFullAndSendsItInParts) {
 
 TEST(AuditWriter, CountsFrequentEqualRevealsInOneRecord) {
   TestNode node;
-  StandaloneWriter trail(node, {.repeat_budget = 2});
+  StandaloneWriter trail(node, {.repeat_burst_records = 2});
   for (int i = 0; i < 100; ++i)
     ASSERT_TRUE(reveal_range(trail, "vera", 1, 1));
   flush(node, trail);
@@ -133,7 +133,7 @@ TEST(AuditWriter, CountsFrequentEqualRevealsInOneRecord) {
 
 TEST(AuditWriter, SlowsOnlyTheOwnerWhoFillsTheLog) {
   TestNode node;
-  StandaloneWriter trail(node, {.owner_budget = 10, .repeat_budget = 0});
+  StandaloneWriter trail(node, {.owner_burst_records = 10, .repeat_burst_records = 0});
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 14));
   const Result<> revealed = reveal_range(trail, "vera", 15, 15);
   EXPECT_TRUE(!revealed && revealed.error().code == Code::exhausted);
@@ -152,9 +152,9 @@ TEST(AuditWriter, ChargesLastingChangesAndStillLetsAccessBeEnded) {
     command.mutable_put_user()->set_name("vera");
     command.mutable_put_user()->set_display_name(display_name);
     command.mutable_put_user()->set_disabled(disabled);
-    return node.run(propose(node.context(), node.admin_context(), command));
+    return node.run(propose(node.services(), node.admin_context(), command));
   };
-  node.context().audit.charge_budget("admin", AuditLimits{}.owner_budget - 1);
+  node.services().audit.charge_budget("admin", AuditLimits{}.owner_burst_records - 1);
   EXPECT_TRUE(set_user("one", false));
   const auto slowed = set_user("two", false);
   EXPECT_TRUE(!slowed && slowed.error().is<errors::AuditBudgetUsed>());
@@ -163,7 +163,7 @@ TEST(AuditWriter, ChargesLastingChangesAndStillLetsAccessBeEnded) {
 
 TEST(AuditWriter, EndsRepeatsOfAnOwnerWithAnEmptyBudget) {
   TestNode node;
-  StandaloneWriter trail(node, {.owner_budget = 10, .repeat_budget = 0});
+  StandaloneWriter trail(node, {.owner_burst_records = 10, .repeat_burst_records = 0});
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 1));
   trail.charge_budget("vera", 100'000);
   ASSERT_TRUE(reveal_range(trail, "vera", 1, 1));
@@ -175,8 +175,8 @@ TEST(AuditWriter, EndsRepeatsOfAnOwnerWithAnEmptyBudget) {
 
 TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
   TestNode node;
-  AuditWriter& trail = node.context().audit;
-  trail.charge_budget("admin", 2 * AuditLimits{}.owner_budget);
+  AuditWriter& trail = node.services().audit;
+  trail.charge_budget("admin", 2 * AuditLimits{}.owner_burst_records);
   RequestContext urgent = node.admin_context();
   urgent.emergency_reason = "the shop is down";
   const auto publish = [&](RequestContext ctx) {
@@ -188,21 +188,21 @@ TEST(AuditWriter, HasOwnBudgetsForEmergenciesAndLogouts) {
     item.mutable_address()->set_name("a.txt");
     item.set_format("text");
     item.set_content(ctx.idempotency_key = random_id());
-    return node.run(propose(node.context(), ctx, command)).has_value();
+    return node.run(propose(node.services(), ctx, command)).has_value();
   };
   EXPECT_FALSE(publish(node.admin_context()));
   EXPECT_TRUE(publish(urgent));
-  EXPECT_TRUE(node.run(record_reveals(node.context(), urgent, {{.target = "dev/shop/default/a.txt", .release_number = 1}})));
-  trail.charge_budget(audit_budget_key(urgent, true), 2 * AuditLimits{}.owner_budget);
+  EXPECT_TRUE(node.run(record_reveals(node.services(), urgent, {{.target = "dev/shop/default/a.txt", .release_number = 1}})));
+  trail.charge_budget(audit_budget_key(urgent, true), 2 * AuditLimits{}.owner_burst_records);
   EXPECT_FALSE(publish(urgent)) << "a loop of emergencies";
 
   log::Command logout, password;
   logout.mutable_revoke_token()->set_token_id("a token");
   logout.mutable_revoke_token()->set_user("admin");
-  EXPECT_TRUE(node.run(propose(node.context(), node.admin_context(), logout)));
+  EXPECT_TRUE(node.run(propose(node.services(), node.admin_context(), logout)));
   password.mutable_set_password()->set_name("admin");
   password.mutable_set_password()->set_password_hash("another");
-  EXPECT_TRUE(node.run(propose(node.context(), node.admin_context(), password)));
+  EXPECT_TRUE(node.run(propose(node.services(), node.admin_context(), password)));
 }
 
 TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
@@ -220,7 +220,7 @@ TEST(AuditWriter, GivesAllAccessKeysOfAnOwnerOneShareOfRefusals) {
 
 TEST(AuditWriter, RecordsCanBeQueried) {
   TestNode node;
-  node.context().audit.record({.time = node.clock().wall_time(),
+  node.services().audit.record({.time = node.clock().wall_time(),
                                .actor = "vera",
                                .client_ip = "10.0.0.9",
                                .request_id = "r1",
@@ -235,15 +235,15 @@ TEST(AuditWriter, RecordsCanBeQueried) {
   EXPECT_EQ(records[0].request_id, "r1");
   EXPECT_EQ(records[0].outcome, "unauthenticated");
   EXPECT_EQ(records[0].message, "wrong password");
-  const auto counts = node.context().audit.counts();
-  EXPECT_EQ(counts.logins, (std::map<std::string, std::uint64_t>{{"unauthenticated", 1}}));
-  EXPECT_EQ(counts.denials, 0u);
+  const auto counts = node.services().audit.stats();
+  EXPECT_EQ(counts.logins_by_outcome, (std::map<std::string, std::uint64_t>{{"unauthenticated", 1}}));
+  EXPECT_EQ(counts.denial_count, 0u);
   EXPECT_EQ(records[0].revision, 0u);
 }
 
 TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
   TestNode node;
-  StandaloneWriter trail(node, {.repeat_budget = 2});
+  StandaloneWriter trail(node, {.repeat_burst_records = 2});
   for (int i = 0; i < 1004; ++i)
     trail.record(
         {.actor = "vera", .client_ip = i % 2 == 0 ? "10.0.0.1" : "10.0.0.2", .action = "login", .outcome = "done"});
@@ -253,7 +253,7 @@ TEST(AuditWriter, CombinesAStormOfLoginsByAddress) {
 
 TEST(AuditWriter, MakesInvalidTextPrintable) {
   TestNode node;
-  node.context().audit.record({.time = node.clock().wall_time(),
+  node.services().audit.record({.time = node.clock().wall_time(),
                                .actor = "anonymous",
                                .action = "user.read",
                                .target = "\xff\x1b[31m配置",
@@ -268,8 +268,8 @@ TEST(AuditWriter, MakesInvalidTextPrintable) {
 TEST(AuditWriter, TruncatesLongTexts) {
   TestNode node;
   for (char c = 'a'; c < 'a' + 20; ++c)
-    node.context().audit.record(rejection(std::string(8u << 20, c)));
-  node.context().audit.record(rejection("the last"));
+    node.services().audit.record(rejection(std::string(8u << 20, c)));
+  node.services().audit.record(rejection("the last"));
   const auto records = node.audit_records({.action = "config.publish"});
   ASSERT_EQ(records.size(), 21u);
   EXPECT_EQ(records[0].target, "the last");
@@ -309,8 +309,8 @@ TEST(AuditWriter, CombinesEqualRefusalsOfABatch) {
   const auto find_records = [&](const std::string& target) { return node.audit_records({.target = target}); };
   ASSERT_EQ(find_records("guarded").size(), 2u);
   EXPECT_EQ(find_records("guarded")[0].client_ip, "10.0.0.9");
-  EXPECT_EQ(find_records("guarded")[0].count, 1u);
-  EXPECT_EQ(find_records("guarded")[1].count, 1500u);
+  EXPECT_EQ(find_records("guarded")[0].attempt_count, 1u);
+  EXPECT_EQ(find_records("guarded")[1].attempt_count, 1500u);
   EXPECT_EQ(find_records("another").size(), 1u);
   EXPECT_EQ(find_records("vera").size(), 2u) << "each login is recorded";
   EXPECT_TRUE(node.audit_records({.action = "audit.overflow"}).empty());
@@ -328,7 +328,7 @@ TEST(AuditWriter, LeavesRoomForTheRefusalsOfOtherCallers) {
     flush(node, trail);
   }
   EXPECT_EQ(node.audit_records({.actor = "li"}).size(), 1u);
-  EXPECT_EQ(node.audit_records({.actor = "vera"}).at(0).count, 900u) << "the refusals after the first 100";
+  EXPECT_EQ(node.audit_records({.actor = "vera"}).at(0).attempt_count, 900u) << "the refusals after the first 100";
   EXPECT_TRUE(node.audit_records({.action = "audit.overflow"}).empty());
 }
 
@@ -347,8 +347,8 @@ TEST(AuditWriter, CombinesWrongCredentialsByAddress) {
   }
   const auto records = node.audit_records({.action = "authenticate"});
   ASSERT_EQ(records.size(), 2u);
-  EXPECT_EQ(records[0].count, 500u);
-  EXPECT_EQ(records[1].count, 500u);
+  EXPECT_EQ(records[0].attempt_count, 500u);
+  EXPECT_EQ(records[1].attempt_count, 500u);
 }
 
 TEST(AuditWriter, LimitsTheShareOfUnknownCallers) {
@@ -395,7 +395,7 @@ TEST(AuditWriter, AcceptsRecordsFromSeveralThreads) {
   for (int t = 0; t < 4; ++t) {
     threads.emplace_back([&, t] {
       for (int i = 0; i < 25; ++i)
-        node.context().audit.record(rejection(std::to_string(t) + "/" + std::to_string(i)));
+        node.services().audit.record(rejection(std::to_string(t) + "/" + std::to_string(i)));
     });
   }
   for (auto& thread : threads)

@@ -32,7 +32,7 @@ Result<> authorize_publishing(ServiceContext& services, const RequestContext& ct
   for (const ProposedConfig& config : request.configs) {
     TRYV(authorize(services, ctx, config.remove ? Permission::remove : Permission::publish,
                    AuditAction::change_request_publish, config.address));
-    TRYV(authorize_secrecy_change(services, ctx, config.address, config.secret));
+    TRYV(authorize_secret_flag_change(services, ctx, config.address, config.secret));
   }
   return {};
 }
@@ -74,7 +74,7 @@ Task<Result<>> add_abandoned_grays(ServiceContext& services, const RequestContex
     for (const GrayRelease& member : running) {
       if (gray.rule.group == 0 || member.rule.group != gray.rule.group || member.name != gray.name) continue;
       CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::change_request_publish,
-                        ConfigAddress::from_parts(split_address(member.address))));
+                        ConfigAddress::from_parts(split_config_address(member.address))));
     }
   }
   co_return Result<>{};
@@ -94,8 +94,8 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
     co_return item;
   }
   // The policy hides the errors from all callers. One who may see the content gets its checksums.
-  if (is_secret_proposal(services, config) && !ctx.caller->matches_actor(config.author)) try_reveal(ctx, name, 0);
-  auto content = decrypt_unguarded(services.keyring.get(), name, config.content);
+  if (is_secret_proposal(services, config) && !ctx.caller->matches_actor(config.author)) try_reveal_secret(ctx, name, 0);
+  auto content = decrypt_without_access_check(services.keyring.get(), name, config.content);
   if (!content) co_return fail(errors::ProposedContentNotDecryptable{.name = name});
   const bool secret = config.secret.value_or(is_secret(services, address));
   ContentPolicy policy = make_content_policy(services, address, secret);
@@ -103,7 +103,7 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
   policy.redact_errors = is_secret_proposal(services, config);
   // Reviewed content may contain secrets in clear.
   CO_TRY(ContentCheckResult checked,
-         co_await check_and_encrypt(services, ctx, policy, name, config.format, *content, to_plaintext_policy(true)));
+         co_await check_and_encrypt_content(services, ctx, policy, name, config.format, *content, to_plaintext_policy(true)));
   if (!secret) warnings[name] = checked.warnings;
   item.set_format(std::string(to_string(config.format)));
   if (config.secret) item.set_secret(*config.secret);
@@ -116,9 +116,9 @@ Task<Result<log::PublishConfigs::Item>> make_publish_item(ServiceContext& servic
 // Publishes for all instances, or with `gray` for some instances.
 Task<Result<log::Outcome>> propose_publishing(ServiceContext& services, const RequestContext& ctx, const PublishChangeRequestOptions& options,
                                               const GrayChange* gray, WarningsByAddress& warnings) {
-  CO_TRYV(validate_text(services.limits, options.comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, options.comment, "comment"));
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     CO_TRY(const ChangeRequest request, co_await load_publishable_request(services, ctx, options.number, options.revision));
     log::Command command;
@@ -154,7 +154,7 @@ Task<Result<log::Outcome>> propose_publishing(ServiceContext& services, const Re
 Task<Result<>> publish_as_scheduled(ServiceContext& services, RequestContext ctx, const ChangeRequest& request, Timestamp due) {
   const Timestamp now = services.clock.wall_time();
   if (now - due > kMaxPublishDelay) {
-    co_return fail(errors::ScheduleMissed{.time = format_time(due), .delay = format_duration(kMaxPublishDelay)});
+    co_return fail(errors::ScheduleMissed{.time = format_timestamp(due), .delay = format_duration(kMaxPublishDelay)});
   }
   identity::CallerPtr caller = services.user_directory->find_caller_by_name(request.scheduled_by, now);
   if (!caller) {
@@ -190,7 +190,7 @@ Task<Result<ChangeRequestResult>> schedule_change_request(ServiceContext& servic
   if (!ctx.emergency_reason.empty()) co_return fail(errors::EmergencyCannotBeScheduled{});
   const Timestamp now = services.clock.wall_time();
   if (publish_at && *publish_at <= now) {
-    co_return fail(errors::ScheduleInPast{.time = format_time(*publish_at)});
+    co_return fail(errors::ScheduleInPast{.time = format_timestamp(*publish_at)});
   }
   CO_TRY(const ChangeRequest request, co_await load_publishable_request(services, ctx, number, revision));
   log::Command command;

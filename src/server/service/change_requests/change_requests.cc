@@ -43,7 +43,7 @@ Result<> check_title(const std::string& title) {
   if (title.size() > kMaxTitle) {
     return fail(errors::ChangeRequestTitleTooLong{.size = title.size(), .limit = kMaxTitle});
   }
-  return validate_label(title, "title");
+  return validate_display_text(title, "title");
 }
 
 bool no_content(const ConfigAddress&) {
@@ -133,10 +133,10 @@ Task<Result<log::ChangeItem>> make_change_item(ServiceContext& services, const R
   if (secret && !services.keyring) co_return fail(errors::SecretsNotEncryptedYet{});
   CO_TRYV(validate_content_size(services.limits, content, address.name));
   CO_TRYV(validate_new_address(services, address));
-  if (!input.allow_empty && !input.draft_revision) CO_TRYV(check_not_emptied(services, address, content));
+  if (!input.allow_empty && !input.draft_revision) CO_TRYV(check_content_not_cleared(services, address, content));
   if (secret) CO_TRYV(check_not_masked(content, address.name));
   const Format format = input.format ? *input.format : default_config_format(services, address, content);
-  const auto checked = co_await check_and_encrypt(services, ctx, make_content_policy(services, address, secret), name, format,
+  const auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name, format,
                                                content, to_plaintext_policy(input.rolled_back_from != 0));
   end_secret_validation(ctx);
   if (!checked && hidden) {
@@ -157,7 +157,7 @@ Result<> authorize_inputs(ServiceContext& services, const RequestContext& ctx, c
   }
   for (const ChangeRequestItem& input : change.configs) {
     TRYV(authorize(services, ctx, Permission::edit_draft, action, input.address));
-    TRYV(authorize_secrecy_change(services, ctx, input.address, input.secret));
+    TRYV(authorize_secret_flag_change(services, ctx, input.address, input.secret));
   }
   return {};
 }
@@ -237,12 +237,12 @@ Result<ChangeRequest> find_equal_request(const state::Queries& queries, const en
                             .content = old.content,
                             .is_secret = old.masked || secret.contains(old.address),
                             .author = old.author};
-    return old.remove || reveal_text(keyring, ctx, stored) == decrypt_unguarded(keyring, name, item.content());
+    return old.remove || reveal_text(keyring, ctx, stored) == decrypt_without_access_check(keyring, name, item.content());
   };
   const state::VisibilityFilter editable = make_visibility_filter(ctx, Permission::edit_draft);
   const ChangeRequestFilter filter{
       .environment = payload.items(0).address().environment(), .application = {}, .author = {}, .status = {}};
-  TRY(const auto open, queries.list_change_requests(filter, {.limit = PageRequest::kMaxItems, .cursor = {}}, editable));
+  TRY(const auto open, queries.list_change_requests(filter, {.limit = PageRequest::kMaxLimit, .cursor = {}}, editable));
   for (const ChangeRequest& candidate : open.items) {
     const bool is_from_pipeline = caller.kind == identity::Caller::Kind::access_key && caller.matches_actor(candidate.author);
     if ((candidate.status != "sent_back" && !is_from_pipeline) || candidate.hidden_config_count != 0) continue;
@@ -261,7 +261,7 @@ void keep_equal_contents(const encryption::Keyring* keyring, const ChangeRequest
     if (old == existing.configs.end() || old->content.empty() || old->content == item.content()) continue;
     const std::string name = old->address.to_string();
     if (item.content().empty() ||
-        decrypt_unguarded(keyring, name, old->content) != decrypt_unguarded(keyring, name, item.content()))
+        decrypt_without_access_check(keyring, name, old->content) != decrypt_without_access_check(keyring, name, item.content()))
       continue;
     item.set_content(old->content);
     item.set_md5(md5_hex(old->content));
@@ -277,7 +277,7 @@ void record_replaced_secret_access(const ServiceContext& services, const Request
   }
   for (const ProposedConfig& old : existing.configs) {
     if (replaced.contains(old.address) && !ctx.caller->matches_actor(old.author) && (old.masked || is_secret(services, old.address)))
-      try_reveal(ctx, old.address.to_string(), 0);
+      try_reveal_secret(ctx, old.address.to_string(), 0);
   }
 }
 
@@ -324,8 +324,8 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
   if (exists) response.published_format = published->format;
   response.published_secret = published && published->secret;
   if (masked) {
-    response.content = config.remove ? "" : std::string(kMask);
-    response.published_content = exists ? std::string(kMask) : "";
+    response.content = config.remove ? "" : std::string(kSecretMask);
+    response.published_content = exists ? std::string(kSecretMask) : "";
     response.diff = "";
     return response;
   }
@@ -334,7 +334,7 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
                 {.address = name, .content = config.content, .is_secret = secret, .author = config.author})
           .value_or("");
   std::string before = exists ? reveal_content(ctx, *mask_unless_permitted(*ctx.caller, published)) : "";
-  response.diff = unified_diff(before, content,
+  response.diff = format_unified_diff(before, content,
                             exists ? fmt::format("{} (release {})", name, published->number) : "(nothing published)",
                             config.remove ? "(deleted)" : name);
   response.content = std::move(content);
@@ -343,14 +343,14 @@ contract::ProposedConfigDetails describe_proposed_config(const RequestContext& c
 }
 
 // What a publish of the change request would change. Secret configs are left out for all callers. Blocks.
-KeySummary summarize_open_request(const std::vector<contract::ProposedConfigDetails>& configs, const std::vector<bool>& secret) {
+KeyDiffSummary summarize_open_request(const std::vector<contract::ProposedConfigDetails>& configs, const std::vector<bool>& secret) {
   KeySummarizer summarizer;
   for (std::size_t i = 0; i < configs.size(); ++i) {
     const contract::ProposedConfigDetails& config = configs[i];
     if (secret[i]) {
       summarizer.add_unsummarized();
     } else {
-      summarizer.add(config.address.to_string(), config.published_format.value_or(Format::text), *config.published_content,
+      summarizer.add_config(config.address.to_string(), config.published_format.value_or(Format::text), *config.published_content,
                      config.format.value_or(Format::text), *config.content);
     }
   }
@@ -393,7 +393,7 @@ void put_withdrawn_changes(const RequestContext& ctx, const HistorySource& sourc
     std::string content = reveal_text(keyring, ctx, stored).value_or("");
     remaining_bytes -= std::min<std::uint64_t>(remaining_bytes, base->content.size() + content.size());
     config.diff =
-        unified_diff(reveal_content(ctx, *base), content,
+        format_unified_diff(reveal_content(ctx, *base), content,
                      base->number != 0 ? fmt::format("{} (release {})", name, base->number) : "(nothing published)",
                      proposed.remove ? "(deleted)" : name);
     config.content = std::move(content);
@@ -428,9 +428,9 @@ void put_published_changes(const RequestContext& ctx, const HistorySource& sourc
       config.masked = !reveals;
       if (config.masked) continue;
     } else {
-      summarizer.add(name, before->format, content_if_public(*before), after->format, content_if_public(*after));
+      summarizer.add_config(name, before->format, content_if_public(*before), after->format, content_if_public(*after));
     }
-    config.diff = unified_diff(
+    config.diff = format_unified_diff(
         reveal_content(ctx, *before), reveal_content(ctx, *after),
         config.base_release == 0 ? "(nothing published)" : fmt::format("{} (release {})", name, config.base_release),
         config.remove ? "(deleted)" : fmt::format("{} (release {})", name, config.release_number));
@@ -484,7 +484,7 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
     if (event.action == "fail" || event.action.starts_with("gray_")) event.text.clear();  // errors can quote a content
     if (event.address.empty() && !event.masked) continue;
     event.masked = true;
-    event.text = kMask;
+    event.text = kSecretMask;
     event.quote.clear();
     event.current_line = 0;
     event.outdated = false;
@@ -497,7 +497,7 @@ Task<Result<std::optional<contract::ChangeRequestWithContent>>> inspect_request(
 }  // namespace
 
 Result<> require_visible(ServiceContext& services, const RequestContext& ctx, AuditAction action, ChangeRequest& request) {
-  TRYV(mask_denial(authorize_any(services, ctx, Permission::read_draft, action, request),
+  TRYV(mask_denial_as_not_found(authorize_any(services, ctx, Permission::read_draft, action, request),
                     errors::ChangeRequestNotFound{.number = request.number}));
   remove_hidden_configs(request, make_visibility_filter(ctx, Permission::read_draft));
   return {};
@@ -515,13 +515,13 @@ Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, c
   const AuditAction action = is_new ? AuditAction::change_request_open : AuditAction::change_request_update;
   if (is_new && change.configs.empty()) co_return fail(errors::ChangeRequestWithoutConfigs{});
   if (is_new || change.title) CO_TRYV(check_title(change.title.value_or("")));
-  if (change.description) CO_TRYV(validate_text(services.limits, *change.description, "description"));
+  if (change.description) CO_TRYV(validate_text_field(services.limits, *change.description, "description"));
   CO_TRYV(authorize_inputs(services, ctx, change, action));
   if (is_new && std::ranges::any_of(change.configs, &ChangeRequestItem::keep))
     co_return fail(errors::ChangeRequestNothingToKeep{});
   if (change.reviewers) CO_TRYV(check_reviewer_names(*change.reviewers));
   ChangeRequest existing;
-  const bool was_rotated = services.keyring && services.keyring->size() > 1;
+  const bool was_rotated = services.keyring && services.keyring->key_count() > 1;
   if (!is_new) {
     const state::VisibilityFilter with_content = was_rotated ? make_visibility_filter(ctx, Permission::edit_draft) : no_content;
     CO_TRY(existing, co_await find_request(services, ctx, change.number, with_content));
@@ -529,7 +529,7 @@ Task<Result<ChangeRequestResult>> put_change_request(ServiceContext& services, c
   }
   const std::uint64_t retained = retained_content_bytes(change.configs, existing);
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     log::Command command;
     log::PutChangeRequest& payload = *command.mutable_put_change_request();
@@ -583,7 +583,7 @@ Task<Result<ChangeRequestResult>> review_change_request(ServiceContext& services
       identity::narrow_to_authorized_keys(ctx.caller, Permission::edit_draft, config.address.environment,
                                           config.address.application);
   }
-  CO_TRYV(validate_text(services.limits, review.text, "comment"));
+  CO_TRYV(validate_text_field(services.limits, review.text, "comment"));
   if (trim(review.text).empty() && (review.verdict == "comment" || review.verdict == "send_back"))
     co_return fail(errors::ReviewTextMissing{});
   if (review.verdict == "approve" && !seen_revision) {
@@ -612,7 +612,7 @@ Task<Result<Page<contract::ChangeRequestResponse>>> list_change_requests(Service
          co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_change_requests(filter, query.page, visible_or_inspected(ctx));
          }));
-  Page<contract::ChangeRequestResponse> response{.items = {}, .next = std::move(found.next)};
+  Page<contract::ChangeRequestResponse> response{.items = {}, .next_cursor = std::move(found.next_cursor)};
   for (ChangeRequest& request : found.items)
     response.items.push_back({strip_contents(services, ctx, std::move(request))});
   co_return response;

@@ -74,7 +74,7 @@ Result<> mark_emergency(ServiceContext& services, const RequestContext& ctx, log
   // it, or recognises a repeated request, which includes the reason.
   if (scopes.empty() && !command.has_publish_change_request()) return {};
   if (trim(ctx.emergency_reason).empty()) return fail(errors::EmergencyReasonMissing{});
-  TRYV(validate_text(services.limits, ctx.emergency_reason, "reason of the emergency"));
+  TRYV(validate_text_field(services.limits, ctx.emergency_reason, "reason of the emergency"));
   for (const auto& [environment, application] : scopes) {
     TRYV(authorize(services, ctx, Permission::emergency, AuditAction::config_emergency,
                    fmt::format("{}/{}", environment, application), environment, application));

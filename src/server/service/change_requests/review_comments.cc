@@ -121,7 +121,7 @@ Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext&
     const auto config = configs.find(event.address);
     if (event.current_line == 0 || config == configs.end()) continue;
     const ProposedConfig& proposed = *config->second;
-    if (ctx.caller->matches_actor(proposed.author) || !is_secret_proposal(services, proposed) || try_reveal(ctx, event.address, 0))
+    if (ctx.caller->matches_actor(proposed.author) || !is_secret_proposal(services, proposed) || try_reveal_secret(ctx, event.address, 0))
       comments[event.address].emplace(event.current_line, event.id);
   }
   if (comments.empty() || out.items().empty()) co_return Result<>{};
@@ -137,8 +137,8 @@ Task<Result<>> relocate_comments(ServiceContext& services, const RequestContext&
           const std::string key =
               fmt::format("{}/{}/{}/{}", parts.environment(), parts.application(), parts.cluster(), parts.name());
           if (item.keep() || item.remove() || !comments.contains(key) || !replaced.contains(key)) continue;
-          const auto before = decrypt_unguarded(keyring.get(), key, replaced.at(key)->content),
-                     after = decrypt_unguarded(keyring.get(), key, item.content());
+          const auto before = decrypt_without_access_check(keyring.get(), key, replaced.at(key)->content),
+                     after = decrypt_without_access_check(keyring.get(), key, item.content());
           const auto format = parse_format(item.format());
           if (before && after && format)
             follow_lines(comments.at(key), map_unchanged_lines(replaced.at(key)->format, *before, *format, *after), out);
@@ -163,9 +163,9 @@ void mask_comments(const ServiceContext& services, const RequestContext& ctx, Ch
     const bool is_own = !request.is_closed() && (caller.matches_actor(event.user) || caller.matches_actor(event.content_author));
     const bool concerns_secret = is_about_secret(services, event, config);
     if (concerns_secret) mark_response_private(ctx);
-    event.masked = concerns_secret && !is_own && !try_reveal(ctx, event.address, 0);
+    event.masked = concerns_secret && !is_own && !try_reveal_secret(ctx, event.address, 0);
     if (event.masked) {
-      event.text = kMask;
+      event.text = kSecretMask;
       event.quote.clear();
     }
   }

@@ -19,7 +19,7 @@ namespace cc::service {
 namespace {
 
 contract::Problem to_check_problem(const Error& error, bool is_error = true) {
-  const boost::json::object details = error_details(error);
+  const boost::json::object details = parse_error_details(error);
   const boost::json::value* const reason = details.if_contains("reason");
   return contract::make_problem(is_error, error, reason != nullptr ? std::string(reason->as_string()) : error.message,
                               std::nullopt);
@@ -28,7 +28,7 @@ contract::Problem to_check_problem(const Error& error, bool is_error = true) {
 std::vector<contract::Problem> collect_problems(const ContentPolicy& policy, Format format, std::string_view content,
                                             const Deadline& deadline) {
   std::vector<contract::Problem> problems;
-  for (const lint::Problem& found : find_problems(policy, format, content, deadline)) {
+  for (const lint::Problem& found : lint_content(policy, format, content, deadline)) {
     Error error = errors::SyntaxError{.line = found.line, .column = found.column, .problem = lint::to_error_value(found)};
     problems.push_back(contract::make_problem(found.severity == lint::Severity::error,
                                             std::move(error).with_context(policy.address.name), found.message, found));
@@ -59,19 +59,19 @@ Task<Result<contract::CheckConfigResponse>> check_config(ServiceContext& service
   const bool is_encrypted = is_secret(services, address);
   const auto find = [&](const Deadline& deadline) -> Result<std::vector<contract::Problem>> {
     std::vector<contract::Problem> problems = collect_problems(policy, result.format, request.content, deadline);
-    if (!is_encrypted && check_format(result.format, request.content))
+    if (!is_encrypted && validate_syntax(result.format, request.content))
       result.plaintext_secrets = contract::to_plaintext_secrets(find_plaintext_secrets(result.format, request.content));
     TRYV(check_deadline(deadline));
     return problems;
   };
-  CO_TRY(result.problems, co_await run_on_worker(services, ctx, select_check_pool(policy, request.content), find));
+  CO_TRY(result.problems, co_await run_on_worker(services, ctx, select_check_work_kind(policy, request.content), find));
   CO_TRY(const bool has_environment, co_await environment_exists(services, ctx, address));
   if (!has_environment) {
     result.problems.push_back(to_check_problem(errors::ValidatedEnvironmentNotFound{.name = address.environment}));
   }
   if (auto name = validate_new_address(services, address); !name) result.problems.push_back(to_check_problem(name.error()));
   // Only a warning, because empty=true allows publishing.
-  if (auto emptied = check_not_emptied(services, address, request.content); !emptied)
+  if (auto emptied = check_content_not_cleared(services, address, request.content); !emptied)
     result.problems.push_back(to_check_problem(emptied.error(), false));
   co_return result;
 }

@@ -5,7 +5,7 @@
 #include "base/crypto/crypto.h"
 #include "base/text/text.h"
 #include "documents/formats/env.h"
-#include "documents/formats/flat_size.h"
+#include "documents/formats/flattened_size.h"
 #include "documents/formats/format.h"
 #include "model/name_validation.h"
 #include "model/noun.h"
@@ -27,14 +27,14 @@ bool needs_no_parser(const ContentPolicy& policy, Format format) {
 
 }  // namespace
 
-Result<> validate_content_size(const Limits& limits, std::string_view content, std::string_view name) {
+Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view name) {
   if (content.size() <= limits.max_content_bytes) return {};
   return fail(
       errors::ContentTooLarge{.name = name, .size = format_size(content.size()), .limit = format_size(limits.max_content_bytes)},
       boost::json::serialize(boost::json::object{{"size_bytes", content.size()}, {"limit_bytes", limits.max_content_bytes}}));
 }
 
-Result<> validate_text(const Limits& limits, std::string_view text, std::string_view field_name) {
+Result<> validate_text_field(const SizeLimits& limits, std::string_view text, std::string_view field_name) {
   if (text.size() > limits.max_comment_bytes) {
     return fail(errors::TextTooLong{.what = localize_noun(field_name), .size = text.size(), .limit = limits.max_comment_bytes});
   }
@@ -59,7 +59,7 @@ Result<> validate_new_address(const ServiceContext& services, const ConfigAddres
   return composed;
 }
 
-Result<> check_not_emptied(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
+Result<> check_content_not_cleared(const ServiceContext& services, const ConfigAddress& address, std::string_view content) {
   if (!is_blank_text(content)) return {};
   const ReleasePtr published = services.view.find(address.to_string());
   if (!published || published->deleted || has_blank_content(*published)) return {};
@@ -70,12 +70,12 @@ bool needs_worker_thread(std::string_view content) {
   return !is_cheap_to_parse(content);
 }
 
-WorkKind select_parse_pool(std::string_view content) {
-  return content.size() < kLargeContentBytes && !might_have_aliases(content) ? WorkKind::validate : WorkKind::parse;
+WorkKind select_parse_work_kind(std::string_view content) {
+  return content.size() < kLargeContentBytes && !might_have_yaml_aliases(content) ? WorkKind::validate : WorkKind::parse;
 }
 
-WorkKind select_check_pool(const ContentPolicy& policy, std::string_view content) {
-  return policy.schemas.empty() ? select_parse_pool(content) : WorkKind::parse;
+WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view content) {
+  return policy.schemas.empty() ? select_parse_work_kind(content) : WorkKind::parse;
 }
 
 Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
@@ -99,7 +99,7 @@ Task<Result<ContentCheckResult>> check_content_async(ServiceContext& services, c
     services.cpu_budget.run(services.clock, owner, [&] { checked = check_content(policy, format, content, name); });
     co_return checked;
   }
-  co_return co_await run_on_worker(services, ctx, select_check_pool(policy, content), [&](const Deadline& deadline) {
+  co_return co_await run_on_worker(services, ctx, select_check_work_kind(policy, content), [&](const Deadline& deadline) {
     return check_content(policy, format, content, name, deadline);
   });
 }

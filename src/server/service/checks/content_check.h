@@ -15,9 +15,9 @@
 namespace cc::service {
 
 // exhausted when the content is larger than the limit.
-Result<> validate_content_size(const Limits& limits, std::string_view content, std::string_view name);
+Result<> validate_content_size(const SizeLimits& limits, std::string_view content, std::string_view name);
 // invalid_argument when a comment or a description is too long or not UTF-8; `field_name` names it.
-Result<> validate_text(const Limits& limits, std::string_view text, std::string_view field_name);
+Result<> validate_text_field(const SizeLimits& limits, std::string_view text, std::string_view field_name);
 
 // The default format of a config: that of the published release, otherwise by its name. A deleted config whose name has
 // no format keeps its last one while a schema applies.
@@ -27,7 +27,7 @@ Format default_config_format(const ServiceContext& services, const ConfigAddress
 Result<> validate_new_address(const ServiceContext& services, const ConfigAddress& address);
 
 // Refuses blank content for a config that has content: usually it comes from a script that failed.
-Result<> check_not_emptied(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
+Result<> check_content_not_cleared(const ServiceContext& services, const ConfigAddress& address, std::string_view content);
 
 struct ContentCheckResult {
   std::string md5, sha256;
@@ -41,9 +41,9 @@ struct ContentCheckResult {
 // Whether parsing the content needs a worker thread.
 bool needs_worker_thread(std::string_view content);
 // Which worker: short work does not wait behind imports.
-WorkKind select_parse_pool(std::string_view content);
+WorkKind select_parse_work_kind(std::string_view content);
 // The same for checking it. With a schema any content may be slow.
-WorkKind select_check_pool(const ContentPolicy& policy, std::string_view content);
+WorkKind select_check_work_kind(const ContentPolicy& policy, std::string_view content);
 // Checks `content` with the parsers of clients, and calculates checksums. Blocks.
 Result<ContentCheckResult> check_content(const ContentPolicy& policy, Format format, std::string_view content,
                                      std::string_view name, const Deadline& deadline = {});

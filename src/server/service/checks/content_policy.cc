@@ -91,7 +91,7 @@ Error content_problems_error(const ContentPolicy& policy, const std::vector<lint
   if (items.size() > kMaxInMessage)
     error = std::move(error).with_advice(errors::MoreContentProblems{.count = items.size() - kMaxInMessage});
   if (items.size() > 1) details["problems"] = std::move(items);
-  error.details = boost::json::serialize(details);
+  error.details_json = boost::json::serialize(details);
   return error;
 }
 
@@ -126,12 +126,12 @@ std::vector<lint::Problem> add_format_remark(std::vector<lint::Problem> problems
 }
 
 std::vector<lint::Problem> find_schema_violations(const ContentPolicy& policy, Format format, std::string_view content,
-                                                schema::Budget& budget) {
+                                                schema::EvaluationBudget& budget) {
   std::vector<std::string_view> texts;
   texts.reserve(policy.schemas.size());
   for (const state::Schema* entry : policy.schemas)
     texts.emplace_back(entry->content);
-  return schema::Schema::check_all(texts, format, content, !policy.secret, budget, policy.parsers);
+  return schema::Schema::validate_all(texts, format, content, !policy.is_secret, budget, policy.parsers);
 }
 
 // The problems of parsers. What the environment refuses for the common parsers is refused for every application: its
@@ -140,19 +140,19 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, For
   // Parsers of other formats are ignored.
   const bool named = !lint::filter_parsers(format, policy.parsers).empty();
   std::vector<lint::Problem> problems;
-  if (!named || !policy.refused_warnings.empty()) problems = lint::check(format, content, lint::default_parsers());
+  if (!named || !policy.refused_warnings.empty()) problems = lint::lint_content(format, content, lint::default_parsers());
   const bool any_refused = std::ranges::any_of(problems, [&](const lint::Problem& problem) {
     return problem.severity == lint::Severity::error || is_refused(policy, problem);
   });
-  if (named && !any_refused) problems = lint::check(format, content, policy.parsers);
+  if (named && !any_refused) problems = lint::lint_content(format, content, policy.parsers);
   const bool uses_detected = !named && !any_refused && !problems.empty() && !lint::filter_parsers(format, policy.detected_parsers).empty();
-  if (uses_detected) problems = lint::check(format, content, policy.detected_parsers);
+  if (uses_detected) problems = lint::lint_content(format, content, policy.detected_parsers);
   if (policy.is_from_apollo) {
     std::erase_if(problems, [&](const lint::Problem& problem) {
       return problem.code == "properties-not-ascii" && !is_refused(policy, problem);
     });
   }
-  if (policy.secret) std::ranges::for_each(problems, redact_problem);
+  if (policy.is_secret) std::ranges::for_each(problems, redact_problem);
   // Which warnings are refused must not depend on the clients that this node has seen. These parsers can have warnings
   // that the common ones do not have.
   if (!uses_detected) escalate_refused_warnings(policy, problems);
@@ -161,7 +161,7 @@ std::vector<lint::Problem> find_parser_problems(const ContentPolicy& policy, For
 }
 
 std::vector<lint::Problem> find_format_problems(const ContentPolicy& policy, Format format, std::string_view content,
-                                              schema::Budget& budget) {
+                                              schema::EvaluationBudget& budget) {
   std::vector<lint::Problem> problems = find_parser_problems(policy, format, content);
   if (policy.schemas.empty() || has_syntax_error(problems)) return problems;
   // Schema errors are added last, so that they are not lost in a long list of warnings.
@@ -182,14 +182,14 @@ std::vector<lint::Problem> find_schema_bypass(const ContentPolicy& policy, Forma
                         .localized_message = reason}};
 }
 
-// Only the problems that concern the schemas. requires: `content` passes check_format()
+// Only the problems that concern the schemas. requires: `content` passes validate_syntax()
 std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, Format format, std::string_view content,
                                               const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
-  schema::Budget budget{.deadline = deadline};
+  schema::EvaluationBudget budget{.deadline = deadline};
   if (const Format read_as = effective_format(policy); read_as != format && has_applicable_schemas(policy, read_as)) {
     // Invalid content has only the syntax error.
-    if (!check_format(read_as, content)) return add_format_remark(lint::check(read_as, content), read_as);
+    if (!validate_syntax(read_as, content)) return add_format_remark(lint::lint_content(read_as, content), read_as);
     std::vector<lint::Problem> problems = find_schema_violations(policy, read_as, content, budget);
     if (!problems.empty()) return problems;
   }
@@ -199,17 +199,17 @@ std::vector<lint::Problem> find_schema_problems(const ContentPolicy& policy, For
 }  // namespace
 
 lint::Parsers configured_parsers(const identity::ContentRules& rules, const std::string& application) {
-  const auto parsers = rules.parsers.find(application);
-  return parsers == rules.parsers.end() ? lint::Parsers() : resolve_parsers(parsers->second);
+  const auto parsers = rules.parsers_by_application.find(application);
+  return parsers == rules.parsers_by_application.end() ? lint::Parsers() : resolve_parsers(parsers->second);
 }
 
-ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool secret) {
+ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool is_secret) {
   const identity::ContentRules& rules = services.user_directory->content_rules();
   ContentPolicy policy{
-      .address = address, .secret = secret, .parsers = configured_parsers(rules, address.application), .detected_parsers = {}, .refused_warnings = {}};
+      .address = address, .is_secret = is_secret, .parsers = configured_parsers(rules, address.application), .detected_parsers = {}, .refused_warnings = {}};
   if (policy.parsers.empty() && services.instances != nullptr)
     policy.detected_parsers = resolve_parsers(services.instances->detect_parsers(address.environment, address.application, services.clock.wall_time()));
-  if (const auto refused = rules.refused_warnings.find(address.environment); refused != rules.refused_warnings.end())
+  if (const auto refused = rules.refused_warnings_by_environment.find(address.environment); refused != rules.refused_warnings_by_environment.end())
     policy.refused_warnings = refused->second;
   if (!services.schemas->items.empty()) {
     policy.all_schemas = services.schemas;
@@ -225,10 +225,10 @@ ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAd
   return policy;
 }
 
-std::vector<lint::Problem> find_problems(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> lint_content(const ContentPolicy& policy, Format format, std::string_view content,
                                        const Deadline& deadline) {
   if (auto problems = find_schema_bypass(policy, format); !problems.empty()) return problems;
-  schema::Budget budget{.deadline = deadline};
+  schema::EvaluationBudget budget{.deadline = deadline};
   const Format read_as = effective_format(policy);
   if (read_as != format && (has_applicable_schemas(policy, read_as) || refuses_format_warnings(policy, read_as))) {
     std::vector<lint::Problem> problems = find_format_problems(policy, read_as, content, budget);
@@ -252,7 +252,7 @@ Result<> check_schemas(const ContentPolicy& policy, Format format, std::string_v
 
 Result<std::vector<lint::Problem>> enforce_content_policy(const ContentPolicy& policy, Format format, std::string_view content,
                                                const Deadline& deadline) {
-  std::vector<lint::Problem> problems = find_problems(policy, format, content, deadline);
+  std::vector<lint::Problem> problems = lint_content(policy, format, content, deadline);
   if (lint::compute_verdict(problems) == lint::Verdict::reject) {
     TRYV(check_deadline(deadline));
     return fail(content_problems_error(policy, problems));

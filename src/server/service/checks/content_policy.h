@@ -17,7 +17,7 @@ namespace cc::service {
 
 struct ContentPolicy {
   ConfigAddress address;
-  bool secret = false;               // messages do not quote the content, since they may appear in logs of pipelines
+  bool is_secret = false;               // messages do not quote the content, since they may appear in logs of pipelines
   lint::Parsers parsers;             // parsers set for the application; empty: the usual ones
   lint::Parsers detected_parsers;                // parsers that its clients seem to use, when none are set; empty: unknown
   std::vector<std::string> refused_warnings;  // codes of warnings that the environment refuses, or "all"
@@ -29,17 +29,17 @@ struct ContentPolicy {
   bool is_from_apollo = false;  // its clients get properties as JSON, so their encoding does not matter
   Revision schema_revision() const { return all_schemas ? all_schemas->latest_revision : 0; }
 };
-ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool secret);
+ContentPolicy make_content_policy(const ServiceContext& services, const ConfigAddress& address, bool is_secret);
 
 // The parsers that are set for an application.
 lint::Parsers configured_parsers(const identity::ContentRules& rules, const std::string& application);
 
 // The following functions block. Where a schema or refused warnings apply, they also check the content in the format in
 // which applications read it: that of the config's name, otherwise that of the published release. Content that is
-// invalid in that format is refused. All schemas of a config share one schema::Budget, which ends at `deadline`.
+// invalid in that format is refused. All schemas of a config share one schema::EvaluationBudget, which ends at `deadline`.
 
 // Like lint::check(), with the warnings that the environment refuses and the violations of schemas as errors.
-std::vector<lint::Problem> find_problems(const ContentPolicy& policy, Format format, std::string_view content,
+std::vector<lint::Problem> lint_content(const ContentPolicy& policy, Format format, std::string_view content,
                                        const Deadline& deadline = {});
 
 // Returns the same error as enforce_content_policy() if the content violates a schema. For contents that were published before.

@@ -13,13 +13,13 @@ TEST(ContentPolicy, WarningsForParsersOfSeenClientsAreNotRefused) {
   const lint::Parsers go{*lint::resolve_parser("go-yaml")};
   ContentPolicy rules{
       .address = ConfigAddress::parse("prod/shop/default/a.yaml").value(), .parsers = {}, .detected_parsers = go, .refused_warnings = {"yaml-case"}};
-  const std::vector<lint::Problem> seen = find_problems(rules, Format::yaml, kContent);
+  const std::vector<lint::Problem> seen = lint_content(rules, Format::yaml, kContent);
   ASSERT_EQ(seen.size(), 1);
   EXPECT_EQ(seen[0].code, "yaml-case");
   EXPECT_EQ(seen[0].severity, lint::Severity::warning);
 
   rules.parsers = go;
-  const std::vector<lint::Problem> named = find_problems(rules, Format::yaml, kContent);
+  const std::vector<lint::Problem> named = lint_content(rules, Format::yaml, kContent);
   ASSERT_EQ(named.size(), 1);
   EXPECT_EQ(named[0].severity, lint::Severity::error);
 }
@@ -27,7 +27,7 @@ TEST(ContentPolicy, WarningsForParsersOfSeenClientsAreNotRefused) {
 TEST(ContentPolicy, ReadersDoNotLiftARefusal) {
   ContentPolicy rules{.address = ConfigAddress::parse("prod/shop/default/a.yaml").value(),
                       .parsers = {*lint::resolve_parser("js-yaml")}};
-  EXPECT_TRUE(find_problems(rules, Format::yaml, "country: NO\n").empty());
+  EXPECT_TRUE(lint_content(rules, Format::yaml, "country: NO\n").empty());
   rules.refused_warnings = {"all"};
   EXPECT_FALSE(enforce_content_policy(rules, Format::yaml, "country: NO\n"));
 }

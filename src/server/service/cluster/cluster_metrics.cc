@@ -44,7 +44,7 @@ ClusterMetrics collect_metrics(FanOut& fan_out, std::size_t max_samples) {
   std::vector<RecentMetrics::Sample>& samples = out.window.samples;  // newest first, until the end
   Timestamp latest{};
   for (const FanOut::Response& response : fan_out.query([&](const NodeId&, std::size_t) { return request; })) {
-    const auto parsed = consensus::parse_as<peer::MetricsResponse>(response.payload);
+    const auto parsed = consensus::parse_proto<peer::MetricsResponse>(response.payload);
     if (!parsed) {
       fan_out.mark_missing(response.node);
       continue;
@@ -76,7 +76,7 @@ Task<Result<ClusterMetrics>> query_cluster_metrics(ServiceContext& services, con
 
 std::string handle_metrics_request(const FanOutSources& sources, const peer::MetricsQuery& request) {
   const auto recent =
-      sources.metrics == nullptr ? RecentMetrics::Window() : sources.metrics->read(request.max_samples());
+      sources.metrics == nullptr ? RecentMetrics::Window() : sources.metrics->latest_window(request.max_samples());
   const Timestamp latest = recent.start + RecentMetrics::kSampleInterval * (std::ssize(recent.samples) - 1);
   const auto age = sources.clock.wall_time() - latest;
   peer::MetricsResponse out;

@@ -18,15 +18,15 @@ namespace cc::service {
 std::vector<std::string> get_peer_environments(const NodeId& node, const consensus::Status& status,
                                                 const encryption::Keyring* keyring) {
   const auto server = std::ranges::find(status.members, node, &consensus::Status::MemberStatus::id);
-  if (keyring == nullptr || (server != status.members.end() && server->membership == consensus::Membership::voter))
+  if (keyring == nullptr || (server != status.members.end() && server->type == consensus::MemberType::voter))
     return {std::string(encryption::kAllEnvironments)};
-  const auto observer = std::ranges::find(keyring->observers(), node.text(), &encryption::ObserverGrant::node);
-  return observer == keyring->observers().end() ? std::vector<std::string>() : observer->environments;
+  const auto observer = std::ranges::find(keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id);
+  return observer == keyring->observer_grants().end() ? std::vector<std::string>() : observer->environments;
 }
 
 Result<std::string> handle_peer_request(const FanOutSources& sources, std::string_view request,
                                     const std::vector<std::string>& peer_environments) {
-  const auto parsed = consensus::parse_as<peer::Query>(request);
+  const auto parsed = consensus::parse_proto<peer::Query>(request);
   if (!parsed) return consensus::unknown_message_error();
   switch (parsed->topic_case()) {
     case peer::Query::kMembers:
@@ -50,35 +50,35 @@ FanOut::FanOut(const ServiceContext& services, Deadline deadline, const NodeId& 
                            .cluster = *services.cluster,
                            .instances = services.instances,
                            .metrics = services.recent_metrics,
-                           .key_usage = services.sessions.key_usage()},
+                           .key_usage = services.sessions.key_usage_tracker()},
              std::move(deadline), only_node) {}
 
-FanOut::FanOut(const FanOutSources& local, Deadline deadline, const NodeId& only_node) : local_(local), deadline_(std::move(deadline)) {
-  consensus::Status status = local_.cluster.status();
-  knows_reachable_ = has_member_progress(status);
+FanOut::FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node) : local_sources_(local_sources), deadline_(std::move(deadline)) {
+  consensus::Status status = local_sources_.cluster.status();
+  is_reachability_known_ = has_member_progress(status);
   self_ = status.node_id;
-  remaining_ = std::move(status.members);
+  remaining_nodes_ = std::move(status.members);
   // A node that waits to be added, or was removed, has clients too.
-  if (std::ranges::find(remaining_, self_, &consensus::Status::MemberStatus::id) == remaining_.end())
-    remaining_.push_back({.id = self_, .address = {}, .membership = consensus::Membership::joining});
-  if (!only_node.empty()) std::erase_if(remaining_, [&](const auto& member) { return member.id != only_node; });
+  if (std::ranges::find(remaining_nodes_, self_, &consensus::Status::MemberStatus::id) == remaining_nodes_.end())
+    remaining_nodes_.push_back({.id = self_, .address = {}, .type = consensus::MemberType::joining});
+  if (!only_node.empty()) std::erase_if(remaining_nodes_, [&](const auto& member) { return member.id != only_node; });
 }
 
 std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
                                         const std::function<bool(const NodeId&)>& node_filter) {
-  std::vector<consensus::Status::MemberStatus> servers = remaining_;
+  std::vector<consensus::Status::MemberStatus> servers = remaining_nodes_;
   if (node_filter) std::erase_if(servers, [&](const auto& member) { return !node_filter(member.id); });
   constexpr std::size_t kMinBytes = 16u << 10;
   const std::size_t max_bytes = std::clamp(kMaxBytesPerRound / std::max<std::size_t>(servers.size(), 1), kMinBytes,
                                      consensus::PeerQuery::kMaxBytes);
-  const auto timeout = std::min<std::chrono::milliseconds>(kTimeout, deadline_.remaining());
+  const auto timeout = std::min<std::chrono::milliseconds>(kPeerTimeout, deadline_.remaining());
   const SteadyTime end = std::chrono::steady_clock::now() + timeout;
 
   std::vector<std::pair<NodeId, std::future<std::optional<Response>>>> pending;
   for (const consensus::Status::MemberStatus& server : servers) {
     std::promise<std::optional<Response>> promise;
     pending.emplace_back(server.id, promise.get_future());
-    auto on_response = [&clock = local_.clock, node = server.id, site = server.site, sent = local_.clock.wall_time(),
+    auto on_response = [&clock = local_sources_.clock, node = server.id, site = server.site, sent = local_sources_.clock.wall_time(),
                  promise = std::move(promise)](Result<std::string> bytes) mutable {
       if (!bytes) return promise.set_value(std::nullopt);
       promise.set_value(
@@ -86,9 +86,9 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
     };
     std::string request = make_request(server.id, max_bytes).SerializeAsString();
     if (server.id == self_) {
-      on_response(handle_peer_request(local_, request, {std::string(encryption::kAllEnvironments)}));
+      on_response(handle_peer_request(local_sources_, request, {std::string(encryption::kAllEnvironments)}));
     } else {
-      local_.cluster.call_peer({.to = server.id, .payload = std::move(request), .max_response_bytes = max_bytes}, timeout,
+      local_sources_.cluster.call_peer({.target_node = server.id, .payload = std::move(request), .max_response_bytes = max_bytes}, timeout,
                       std::move(on_response));
     }
   }
@@ -106,19 +106,19 @@ std::vector<FanOut::Response> FanOut::query(const RequestFactory& make_request,
 }
 
 void FanOut::mark_missing(const NodeId& node) {
-  missing_.push_back(node);
-  std::erase_if(remaining_, [&](const auto& member) { return member.id == node; });
+  missing_nodes_.push_back(node);
+  std::erase_if(remaining_nodes_, [&](const auto& member) { return member.id == node; });
 }
 
 void FanOut::skip_unreachable() {
-  if (!knows_reachable_) return;
-  for (const consensus::Status::MemberStatus& server : std::vector(remaining_)) {
+  if (!is_reachability_known_) return;
+  for (const consensus::Status::MemberStatus& server : std::vector(remaining_nodes_)) {
     if (!server.reachable && server.id != self_) mark_missing(server.id);
   }
 }
 
 std::vector<NodeId> FanOut::missing_nodes() const {
-  std::vector<NodeId> sorted = missing_;
+  std::vector<NodeId> sorted = missing_nodes_;
   std::ranges::sort(sorted);
   return sorted;
 }

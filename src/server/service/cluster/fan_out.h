@@ -50,12 +50,12 @@ Result<std::string> handle_peer_request(const FanOutSources& sources, std::strin
 // The questions of one request, in one or more rounds. It blocks: use it on a worker for Work::survey, or in a job.
 class FanOut {
  public:
-  static constexpr std::chrono::seconds kTimeout{2};      // for one round
+  static constexpr std::chrono::seconds kPeerTimeout{2};      // for one round
   static constexpr std::size_t kMaxBytesPerRound = 1u << 20;  // the answers of all nodes together
 
   // Of all members, or of `only_node` this one.
   FanOut(const ServiceContext& services, Deadline deadline, const NodeId& only_node = {});
-  FanOut(const FanOutSources& local, Deadline deadline, const NodeId& only_node = {});
+  FanOut(const FanOutSources& local_sources, Deadline deadline, const NodeId& only_node = {});
 
   struct Response {
     NodeId node;
@@ -69,18 +69,18 @@ class FanOut {
   // answer becomes missing.
   std::vector<Response> query(const RequestFactory& make_request, const std::function<bool(const NodeId&)>& node_filter = {});
 
-  bool has_remaining_nodes() const { return !remaining_.empty(); }
+  bool has_remaining_nodes() const { return !remaining_nodes_.empty(); }
   void mark_missing(const NodeId& node);     // it is missing, and is not asked again
   void skip_unreachable();           // the same for the nodes that this one, as the leader, has not heard from
   std::vector<NodeId> missing_nodes() const;  // sorted
 
  private:
-  const FanOutSources local_;
+  const FanOutSources local_sources_;
   const Deadline deadline_;
   NodeId self_;
-  bool knows_reachable_ = false;
-  std::vector<consensus::Status::MemberStatus> remaining_;
-  std::vector<NodeId> missing_;
+  bool is_reachability_known_ = false;
+  std::vector<consensus::Status::MemberStatus> remaining_nodes_;
+  std::vector<NodeId> missing_nodes_;
 };
 
 }  // namespace cc::service

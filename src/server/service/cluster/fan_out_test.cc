@@ -28,16 +28,16 @@ class FanOutTest : public testing::Test {
 
   FanOutTest() {
     ahead.advance(1h);
-    node.context().instances = &tables[1];
-    node.context().recent_metrics = &metrics[1];
+    node.services().instances = &tables[1];
+    node.services().recent_metrics = &metrics[1];
     node.cluster().status_hook = [](consensus::Status& status) {
       status.members.clear();
       for (const int id : {1, 2, 3})
-        status.members.push_back({.id = id, .address = {}, .membership = {}, .site = id == 3 ? "east" : ""});
+        status.members.push_back({.id = id, .address = {}, .type = {}, .site = id == 3 ? "east" : ""});
     };
     node.cluster().peer_handler = [this](const consensus::PeerQuery& request) -> Result<std::string> {
-      if (request.to == down) return fail(Code::unavailable, "down");
-      const std::size_t id = request.to.number();
+      if (request.target_node == down) return fail(Code::unavailable, "down");
+      const std::size_t id = request.target_node.number();
       TRY(std::string response,
           handle_peer_request(
               {.clock = node_clock(id), .cluster = node.cluster(), .instances = &tables.at(id), .metrics = &metrics.at(id)},
@@ -52,8 +52,8 @@ class FanOutTest : public testing::Test {
 
   const Clock& node_clock(std::size_t id) { return id == 2 ? ahead : node.clock(); }
   void read(std::size_t at, std::string name, ReleaseNumber release_number, std::chrono::seconds ago = {}, std::string key = kKey) {
-    const InstanceDescriptor sender{.instance_name = std::move(name), .owner = "key:1", .has_name = true};
-    tables.at(at).record_read(sender, key, {.release_number = release_number, .revision = release_number, .id = release_number}, true,
+    const InstanceDescriptor sender{.instance_name = std::move(name), .owner = "key:1", .has_explicit_name = true};
+    tables.at(at).record_read(sender, key, {.release_number = release_number, .revision = release_number, .content_id = release_number}, true,
                             {.time = node_clock(at).wall_time() - ago});
   }
   RequestContext call_with(std::vector<Grant> grants) {
@@ -69,10 +69,10 @@ class FanOutTest : public testing::Test {
   }
   InstancePage list(const RequestContext& ctx, std::size_t limit = 100, std::string after = {}) {
     return node
-        .run(list_instances(node.context(), ctx, {.address = "", .is_prefix = true, .cursor = std::move(after)}, limit))
+        .run(list_instances(node.services(), ctx, {.address = "", .is_prefix = true, .cursor = std::move(after)}, limit))
         .value();
   }
-  InstanceCounts count(const RequestContext& ctx) { return node.run(count_instances(node.context(), ctx, {kKey})).value(); }
+  CountInstancesResult count(const RequestContext& ctx) { return node.run(count_instances(node.services(), ctx, {kKey})).value(); }
 
   std::array<InstanceRegistry, 4> tables;  // by node
   std::array<RecentMetrics, 4> metrics;
@@ -94,7 +94,7 @@ TEST_F(FanOutTest, TakesTheNewestRecordWhateverTheClocksSay) {
   EXPECT_EQ(found.items[0].node, 3);
   EXPECT_EQ(found.items[0].site, "east");
   EXPECT_EQ(found.items[0].last_seen_at, node.clock().wall_time() - 10s);
-  EXPECT_THAT(count(admin).items, ElementsAre(InstanceCount{.address = kKey, .release_number = 1, .states = {.unknown = 1}}));
+  EXPECT_THAT(count(admin).items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
 }
 
 TEST_F(FanOutTest, TakesTheHigherRevisionOfRecordsOfTheSameSecond) {
@@ -108,13 +108,13 @@ TEST_F(FanOutTest, NamesTheNodesThatDoNotAnswer) {
   read(3, "b", 1, 10min);
   down = 2;
   EXPECT_THAT(list(admin).missing_nodes, ElementsAre(NodeId(2)));
-  const InstanceCounts counts = count(admin);
+  const CountInstancesResult counts = count(admin);
   EXPECT_THAT(counts.missing_nodes, ElementsAre(NodeId(2)));
-  EXPECT_THAT(counts.items, ElementsAre(InstanceCount{.address = kKey, .release_number = 1, .states = {.unknown = 1}}));
+  EXPECT_THAT(counts.items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 1}}));
 }
 
 TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
-  const auto without = [&] { return node.run(find_configs_without_instances(node.context(), admin, {kKey})); };
+  const auto without = [&] { return node.run(find_configs_without_instances(node.services(), admin, {kKey})); };
   EXPECT_THAT(without(), ElementsAre(kKey));
   down = 2;
   EXPECT_THAT(without(), SizeIs(0));
@@ -125,9 +125,9 @@ TEST_F(FanOutTest, AConfigHasInstancesUntilAWholeListHasNotEvenLostOnes) {
 
   const InstanceDescriptor sender{.instance_name = "a", .owner = "key:1", .traits = {.reads_directories = true}};
   const Timestamp outage = node_clock(3).wall_time() - 2min;
-  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .id = 1}, true, {.time = outage - 1s});
+  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = outage - 1s});
   tables[3].release_handle(tables[3].record_poll(sender, nullptr, {}, {.time = outage - 1s}), true, false, outage);
-  ASSERT_THAT(count(admin).items, ElementsAre(InstanceCount{.address = kKey, .release_number = 1, .states = {.lost = 1}}));
+  ASSERT_THAT(count(admin).items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.lost = 1}}));
   EXPECT_THAT(without(), SizeIs(0));
 }
 
@@ -139,7 +139,7 @@ TEST_F(FanOutTest, CountsTheWaitForAnotherFolderAtAnotherNode) {
     for (consensus::Status::MemberStatus& item : status.members)
       item.reachable = true;
   };
-  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .id = 1}, true, {.time = node_clock(3).wall_time() - 2min});
+  tables[3].record_read(sender, kKey, {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = node_clock(3).wall_time() - 2min});
   const InstanceRegistry::Handle wait = tables[2].record_poll(sender, nullptr, {}, {.time = node_clock(2).wall_time() - 50s});
   EXPECT_THAT(query_fleet(own, kKey).instances, ElementsAre(testing::Field(&Instance::state, InstanceState::running)));
   EXPECT_THAT(list(admin).items, SizeIs(1)) << "the wait itself is no instance";
@@ -153,12 +153,12 @@ TEST_F(FanOutTest, GivesTheWaitsFromAProxyToNoneOfSeveralInstancesBehindIt) {
   const InstanceDescriptor poller{.instance_name = "192.0.2.1", .owner = "key:1"};
   const auto read_behind_proxy = [&](const char* address) {
     tables[1].record_read({.instance_name = address, .owner = "key:1", .traits = {.poll_ip = poller.instance_name}}, kKey,
-                        {.release_number = 1, .revision = 1, .id = 1}, true, {.time = node_clock(1).wall_time()});
-    return count(admin).items.at(0).states;
+                        {.release_number = 1, .revision = 1, .content_id = 1}, true, {.time = node_clock(1).wall_time()});
+    return count(admin).items.at(0).state_counts;
   };
   Release release;
   release.address_text = kKey;
-  release.address = ConfigAddress::from_parts(split_address(kKey));
+  release.address = ConfigAddress::from_parts(split_config_address(kKey));
   release.number = release.revision = 1;
   release.etag = "\"1\"";
   const view::PackedReleasePtr published = view::PackedRelease::pack(std::move(release));
@@ -202,8 +202,8 @@ TEST_F(FanOutTest, GetsFromOtherNodesOnlyWhatTheCallerMayRead) {
     read(2, "a", 1, {}, key);
   const RequestContext ctx = call_with({{.scope = {.environment = "prod", .application = {}, .team = {}}},
                                {.scope = {.environment = {}, .application = {}, .team = "finance"}}});
-  EXPECT_THAT(list(ctx).items, ElementsAre(testing::Field(&Instance::address, "dev/bill/default/a"),
-                                            testing::Field(&Instance::address, "prod/mail/default/a")));
+  EXPECT_THAT(list(ctx).items, ElementsAre(testing::Field(&Instance::config_address, "dev/bill/default/a"),
+                                            testing::Field(&Instance::config_address, "prod/mail/default/a")));
   EXPECT_THAT(count(ctx).items, IsEmpty());
   EXPECT_FALSE(sent.contains("hidden") || sent.contains("shop"));
 }
@@ -235,8 +235,8 @@ TEST_F(FanOutTest, CountsMoreInstancesThanOneAnswerHolds) {
     read(2, std::to_string(i), 1, 10s);
     if (i % 100 == 0) read(3, std::to_string(i), 2);
   }
-  EXPECT_THAT(count(admin).items, ElementsAre(InstanceCount{.address = kKey, .release_number = 1, .states = {.unknown = 21'780}},
-                                              InstanceCount{.address = kKey, .release_number = 2, .states = {.unknown = 220}}));
+  EXPECT_THAT(count(admin).items, ElementsAre(ReleaseInstanceCounts{.address = kKey, .release_number = 1, .state_counts = {.unknown = 21'780}},
+                                              ReleaseInstanceCounts{.address = kKey, .release_number = 2, .state_counts = {.unknown = 220}}));
 }
 
 TEST_F(FanOutTest, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {
@@ -245,13 +245,13 @@ TEST_F(FanOutTest, CombinesTheMetricsOfAllNodesOrShowsThoseOfOne) {
   metrics[2].add(node_clock(2).wall_time() - 10s, {7, 0, 2, 0, 2, 4, 200, 6, 90});
   metrics[2].add(node_clock(2).wall_time(), {20, 1, 2, 1, 2, 4, 200, 6, 90});
   down = 3;
-  const ClusterMetrics all = node.run(query_cluster_metrics(node.context(), admin, {}, 10)).value();
+  const ClusterMetrics all = node.run(query_cluster_metrics(node.services(), admin, {}, 10)).value();
   EXPECT_THAT(all.window.samples,
               ElementsAre(ElementsAre(7, 0, 2, 0, 2, 4, 200, 6, 90), ElementsAre(30, 1, 2, 1, 2, 7, 200, 6, 70)));
   EXPECT_EQ(all.window.start, node.clock().wall_time() - 10s);
   EXPECT_THAT(all.missing_nodes, ElementsAre(NodeId(3)));
-  EXPECT_THAT(node.run(query_cluster_metrics(node.context(), admin, 2, 10)).value().responding_nodes, ElementsAre(NodeId(2)));
-  EXPECT_EQ(node.run(query_cluster_metrics(node.context(), admin, 9, 10)).error().code, Code::not_found);
+  EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, 2, 10)).value().responding_nodes, ElementsAre(NodeId(2)));
+  EXPECT_EQ(node.run(query_cluster_metrics(node.services(), admin, 9, 10)).error().code, Code::not_found);
 }
 
 TEST_F(FanOutTest, IgnoresFieldsOfALaterRelease) {
@@ -259,7 +259,7 @@ TEST_F(FanOutTest, IgnoresFieldsOfALaterRelease) {
   read(2, "a", 1);
   EXPECT_THAT(list(admin).items, SizeIs(1));
   EXPECT_THAT(count(admin).items, SizeIs(1));
-  EXPECT_THAT(node.run(query_cluster_metrics(node.context(), admin, {}, 10)).value().responding_nodes, SizeIs(3));
+  EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, {}, 10)).value().responding_nodes, SizeIs(3));
   peer::Query members;
   members.mutable_members();
   const FanOutSources own{.clock = node.clock(), .cluster = node.cluster()};
@@ -278,7 +278,7 @@ TEST_F(FanOutTest, FindsTheSeriesOfAnotherReleaseByTheirNames) {
     return other.SerializeAsString();
   };
   const auto none = testing::IsNan();
-  EXPECT_THAT(node.run(query_cluster_metrics(node.context(), admin, 2, 10)).value().window.samples,
+  EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, 2, 10)).value().window.samples,
               ElementsAre(ElementsAre(none, 2, none, none, none, none, none, none, none)));
 }
 
@@ -286,7 +286,7 @@ TEST_F(FanOutTest, NamesTheNodesWhoseAnswersAreInvalid) {
   rewrite = [](const std::string&) { return "\xff"; };
   EXPECT_THAT(list(admin).missing_nodes, SizeIs(2));
   EXPECT_THAT(count(admin).missing_nodes, SizeIs(2));
-  EXPECT_THAT(node.run(query_cluster_metrics(node.context(), admin, {}, 10)).value().missing_nodes, SizeIs(2));
+  EXPECT_THAT(node.run(query_cluster_metrics(node.services(), admin, {}, 10)).value().missing_nodes, SizeIs(2));
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace cc::service {
 namespace {
 
 using MemberChange = consensus::MembershipChange;
-using consensus::Membership;
+using consensus::MemberType;
 using Kind = MemberChange::Kind;
 
 AuditAction membership_audit_action(Kind kind) {
@@ -39,13 +39,13 @@ AuditAction membership_audit_action(Kind kind) {
 }
 
 std::string membership_audit_target(const MemberChange& change) {
-  if (change.kind == Kind::transfer_leadership && change.node.empty()) return "any node";
-  return change.address.empty() ? fmt::format("node {}", change.node)
-                                : fmt::format("node {} at {}", change.node, change.address);
+  if (change.kind == Kind::transfer_leadership && change.node_id.empty()) return "any node";
+  return change.address.empty() ? fmt::format("node {}", change.node_id)
+                                : fmt::format("node {} at {}", change.node_id, change.address);
 }
 
 Result<> validate_membership_change(const MemberChange& change) {
-  if (change.node.empty() && change.kind != Kind::transfer_leadership) {
+  if (change.node_id.empty() && change.kind != Kind::transfer_leadership) {
     return fail(errors::MemberNodeMissing{});
   }
   if (change.kind != Kind::add_voter && change.kind != Kind::add_observer) return {};
@@ -54,32 +54,32 @@ Result<> validate_membership_change(const MemberChange& change) {
 }
 
 Result<> check_new_voter_key(const ServiceContext& services, const NodeId& node) {
-  if (!services.keyring || std::ranges::count(services.keyring->observers(), node.text(), &encryption::ObserverGrant::node) == 0)
+  if (!services.keyring || std::ranges::count(services.keyring->observer_grants(), node.text(), &encryption::ObserverGrant::node_id) == 0)
     return {};
   return fail(errors::ObserverLacksKeyOfVoters{.node = node.text()});
 }
 
 // Whether the group is already in the requested state.
 bool is_already_applied(const consensus::Status& status, const MemberChange& change) {
-  if (change.kind == Kind::transfer_leadership) return !change.node.empty() && status.leader_id == change.node;
-  const auto member = std::ranges::find(status.members, change.node, &consensus::Status::MemberStatus::id);
+  if (change.kind == Kind::transfer_leadership) return !change.node_id.empty() && status.leader_id == change.node_id;
+  const auto member = std::ranges::find(status.members, change.node_id, &consensus::Status::MemberStatus::id);
   if (member == status.members.end()) return false;
   switch (change.kind) {
     case Kind::add_voter:
-      return member->address == change.address && member->membership != Membership::observer;
+      return member->address == change.address && member->type != MemberType::observer;
     case Kind::add_observer:
-      return member->address == change.address && member->membership == Membership::observer;
+      return member->address == change.address && member->type == MemberType::observer;
     case Kind::promote:
-      return member->membership == Membership::voter;
+      return member->type == MemberType::voter;
     case Kind::demote:
-      return member->membership == Membership::observer;
+      return member->type == MemberType::observer;
     default:
       return false;
   }
 }
 
 Task<Result<>> submit_membership_change(ServiceContext& services, const RequestContext& ctx, const MemberChange& change) {
-  auto result = co_await await_log(services, ctx.deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
+  auto result = co_await await_log_response(services, ctx.deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
     services.cluster->change_membership(change, timeout, [on_response = std::move(on_response)](Result<> outcome) mutable {
       outcome ? on_response(std::string()) : on_response(fail(std::move(outcome).error()));
     });
@@ -99,7 +99,7 @@ Task<Result<>> change_membership(ServiceContext& services, const RequestContext&
   const std::string target = membership_audit_target(change);
   CO_TRYV(authorize(services, ctx, Permission::operate, action, target));
   CO_TRYV(validate_membership_change(change));
-  if (change.kind == Kind::promote) CO_TRYV(check_new_voter_key(services, change.node));
+  if (change.kind == Kind::promote) CO_TRYV(check_new_voter_key(services, change.node_id));
   auto result = co_await submit_membership_change(services, ctx, change);
   record_audit(services, ctx, ctx.caller->name, action, target, result ? nullptr : &result.error());
   co_return result;

@@ -50,7 +50,7 @@ Result<> authorize_probe(const ServiceContext& services, std::string_view id, st
 }
 
 Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, std::string id) {
-  if (services.probes.contains(id)) co_return Result<>();  // a repeated request does not fill the log
+  if (services.recent_probes.contains(id)) co_return Result<>();  // a repeated request does not fill the log
   log::Command command;
   command.mutable_write_probe()->set_id(std::move(id));
   CO_TRYV(co_await propose(services, ctx, std::move(command)));
@@ -58,20 +58,20 @@ Task<Result<>> write_probe(ServiceContext& services, const RequestContext& ctx, 
 }
 
 Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTime deadline) {
-  const bool was_present = services.probes.contains(id);
+  const bool was_present = services.recent_probes.contains(id);
   WatchTimer timer(services.io.get_executor());
   const auto wake = std::make_shared<std::function<void()>>([&timer] { timer.cancel(); });
   bool in_time = true;
-  while (in_time && !services.probes.contains(id) && !services.stopping && services.clock.now() < deadline) {
-    services.probes.add_waiter(wake);
+  while (in_time && !services.recent_probes.contains(id) && !services.stopping && services.clock.now() < deadline) {
+    services.recent_probes.add_waiter(wake);
     timer.expires_after(deadline - services.clock.now());
     const auto [cancelled] = co_await timer.async_wait(asio::as_tuple(asio::deferred));
     in_time = cancelled.failed();
   }
-  const bool found = services.probes.contains(id);
+  const bool found = services.recent_probes.contains(id);
   ProbeResult result{.found = found, .arrived_while_waiting = found && in_time && !was_present, .revision = services.view.revision()};
-  if (services.archive != nullptr) result.archive = services.archive->status(result.revision);
-  if (services.edge_copy != nullptr) result.edge = services.edge_copy->status();
+  if (services.archive != nullptr) result.archive_status = services.archive->status(result.revision);
+  if (services.edge_copy != nullptr) result.edge_copy_status = services.edge_copy->status();
   co_return result;
 }
 

@@ -47,7 +47,7 @@ struct ProbeResult {
   bool found = false;
   bool arrived_while_waiting = false;  // the probe arrived while the request waited
   Revision revision = 0;
-  std::optional<ProjectionStatus> archive{}, edge{};  // absent if the node has none
+  std::optional<ProjectionStatus> archive_status{}, edge_copy_status{};  // absent if the node has none
 };
 // Waits for the probe until `deadline`, or until the node stops. requires: authorize_probe().
 Task<ProbeResult> read_probe(ServiceContext& services, std::string id, SteadyTime deadline);

@@ -20,11 +20,11 @@ constexpr std::chrono::seconds kPropagationTimeout{5};
 // Null if `revision` is settled. Otherwise its timer ends when it is.
 std::shared_ptr<PendingLogRequest> get_propagation_waiter(ServiceContext& services, Revision revision) {
   if (revision <= propagated_revision(services)) return nullptr;
-  const auto later = std::ranges::lower_bound(services.propagation, revision, {}, &PendingPropagation::previous_revision);
+  const auto later = std::ranges::lower_bound(services.pending_propagations, revision, {}, &PendingPropagation::previous_revision);
   PendingPropagation& change = *std::prev(later);
   if (change.waiter) return change.waiter;
   change.waiter = std::make_shared<PendingLogRequest>(services.io, kPropagationTimeout);
-  services.log.when_propagated(change.index, [&inbox = *services.log_responses, request = change.waiter]() mutable {
+  services.log.notify_when_propagated(change.index, [&inbox = *services.log_responses, request = change.waiter]() mutable {
     inbox.post({.request = std::move(request), .response = std::string()});
   });
   return change.waiter;
@@ -36,11 +36,11 @@ void track_propagation(ServiceContext& services) {
   propagated_revision(services);  // drops those that are settled
   const consensus::Index index = services.log.delivered_index();
   if (index > services.log.propagated_index())
-    services.propagation.push_back({.previous_revision = services.view.revision(), .index = index, .waiter = nullptr});
+    services.pending_propagations.push_back({.previous_revision = services.view.revision(), .index = index, .waiter = nullptr});
 }
 
 Revision propagated_revision(ServiceContext& services) {
-  PropagationQueue& changes = services.propagation;
+  PropagationQueue& changes = services.pending_propagations;
   if (changes.empty()) return services.view.revision();
   // A wait that has ended counts, too: the log's index goes back when a node returns that is a little behind.
   const auto is_done = [propagated = services.log.propagated_index()](const PendingPropagation& change) {
@@ -60,7 +60,7 @@ Task<> await_propagation(ServiceContext& services, Revision revision) {
     co_await pending->timer.async_wait(asio::as_tuple(asio::deferred));
 }
 
-void on_propagated(ServiceContext& services, Revision revision, std::function<void()> callback) {
+void run_after_propagation(ServiceContext& services, Revision revision, std::function<void()> callback) {
   const auto pending = get_propagation_waiter(services, revision);
   if (!pending) return asio::post(services.io, std::move(callback));
   pending->timer.async_wait([callback = std::move(callback)](const boost::system::error_code&) { callback(); });

@@ -37,7 +37,7 @@ bool is_fully_propagated(ServiceContext& services);
 // These wait for about a lease at most: store/consensus/read_lease.h. requires: the view has `revision`
 Task<> await_propagation(ServiceContext& services, Revision revision);
 // Runs `callback` on this I/O thread, never before it returns.
-void on_propagated(ServiceContext& services, Revision revision, std::function<void()> callback);
+void run_after_propagation(ServiceContext& services, Revision revision, std::function<void()> callback);
 
 // For a client that has read these configs, and cannot ask for a minimum revision next time: it must not find an older
 // value at another node. Waits only if one of them has just changed. Ignores WatchKey::after.

@@ -73,7 +73,7 @@ Task<Result<>> await_read_barrier(ServiceContext& services, SteadyTime deadline,
                                   result ? on_response(std::string()) : on_response(fail(std::move(result).error()));
                                 });
   };
-  CO_TRYV(co_await await_log(services, deadline, send_barrier, abort_policy));
+  CO_TRYV(co_await await_log_response(services, deadline, send_barrier, abort_policy));
   co_return Result<>{};
 }
 

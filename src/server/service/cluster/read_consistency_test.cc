@@ -17,14 +17,14 @@ class ReadConsistencyTest : public testing::Test {
   Revision publish(const std::string& content = "x") {
     return node
         .run(service::publish(
-            node.context(), node.admin_context(),
+            node.services(), node.admin_context(),
             {.address = ConfigAddress::parse("dev/shop/default/a").value(), .content = content, .format = Format::text}))
         .value()
         .revision;
   }
   auto start(ReadConsistency consistency) {
     const RequestContext ctx = node.admin_context();
-    return node.start(await_consistency(node.context(), ctx.session, ctx.deadline, consistency));
+    return node.start(await_consistency(node.services(), ctx.session, ctx.deadline, consistency));
   }
 
   TestNode node;
@@ -42,7 +42,7 @@ TEST_F(ReadConsistencyTest, WaitsForALaterRevision) {
   publish("1");
   EXPECT_FALSE(waiting->done());
   publish("2");
-  EXPECT_TRUE(waiting->value());
+  EXPECT_TRUE(waiting->wait_for_result());
   EXPECT_EQ(node.view().revision(), revision + 2);
 }
 
@@ -50,35 +50,35 @@ TEST_F(ReadConsistencyTest, ReportsItsOwnRevisionAfterATimeout) {
   const Revision revision = publish();
   const RequestContext ctx = node.admin_context();
   auto waiting = node.start(await_consistency(
-      node.context(), ctx.session, node.clock().now() + std::chrono::milliseconds(5), {.min_revision = revision + 1}));
+      node.services(), ctx.session, node.clock().now() + std::chrono::milliseconds(5), {.min_revision = revision + 1}));
   EXPECT_FALSE(waiting->done());
   node.clock().advance(std::chrono::milliseconds(5));
-  const auto late = waiting->value();
+  const auto late = waiting->wait_for_result();
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::timeout);
   EXPECT_THAT(late.error().message, HasSubstr("revision " + std::to_string(revision)));
   EXPECT_THAT(late.error().message, HasSubstr("another node"));
-  EXPECT_THAT(late.error().details, HasSubstr("\"revision\":" + std::to_string(revision)));
+  EXPECT_THAT(late.error().details_json, HasSubstr("\"revision\":" + std::to_string(revision)));
   EXPECT_EQ(ctx.session->waiter_count(), 0u);
 }
 
 TEST_F(ReadConsistencyTest, LimitsTheWait) {
   auto waiting = start({.min_revision = 1'000});  // the timeout of the call is 30 s
   node.clock().advance(kCatchUpTimeout - std::chrono::milliseconds(1));
-  node.context().sessions.wake_all();
+  node.services().sessions.wake_all();
   node.run_until_idle();
   EXPECT_FALSE(waiting->done());
   node.clock().advance(std::chrono::milliseconds(1));
-  node.context().sessions.wake_all();
-  const auto late = waiting->value();
+  node.services().sessions.wake_all();
+  const auto late = waiting->wait_for_result();
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, Code::timeout);
 }
 
 TEST_F(ReadConsistencyTest, EndsTheWaitAtShutdown) {
   auto waiting = start({.min_revision = 1'000});
-  cancel_all_waits(node.context());
-  const auto ended = waiting->value();
+  cancel_all_waits(node.services());
+  const auto ended = waiting->wait_for_result();
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::unavailable);
 }
@@ -95,24 +95,24 @@ TEST_F(ReadConsistencyTest, WaitsForTheBarrierOnAStrongRead) {
   node.cluster().hold_barriers = true;
   auto waiting = start({.strong = true});
   EXPECT_FALSE(waiting->done());
-  ASSERT_THAT(node.cluster().barriers, SizeIs(1));
-  node.cluster().barriers.front()({});
-  EXPECT_TRUE(waiting->value());
+  ASSERT_THAT(node.cluster().held_barriers, SizeIs(1));
+  node.cluster().held_barriers.front()({});
+  EXPECT_TRUE(waiting->wait_for_result());
 }
 
 TEST_F(ReadConsistencyTest, RejectsAStrongReadWithoutALeader) {
   node.cluster().leaderless = true;
-  const auto refused = start({.strong = true})->value();
+  const auto refused = start({.strong = true})->wait_for_result();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::unavailable);
   EXPECT_THAT(refused.error(), HasReason("read_without_strong_consistency"));
-  EXPECT_TRUE(start({.min_revision = node.view().revision()})->value());
+  EXPECT_TRUE(start({.min_revision = node.view().revision()})->wait_for_result());
 }
 
 TEST_F(ReadConsistencyTest, EndsAnUnansweredBarrierWithItsRequest) {
   node.cluster().hold_barriers = true;
   const RequestContext ctx = node.admin_context();
-  const auto ended = node.run(await_consistency(node.context(), ctx.session, node.clock().now(), {.strong = true}));
+  const auto ended = node.run(await_consistency(node.services(), ctx.session, node.clock().now(), {.strong = true}));
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code, Code::timeout);
 }

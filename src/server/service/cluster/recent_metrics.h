@@ -28,12 +28,12 @@ class RecentMetrics {
     std::vector<Sample> samples;  // oldest first
   };
   // The newest samples, `max_samples` at most.
-  Window read(std::size_t max_samples) const;
+  Window latest_window(std::size_t max_samples) const;
 
  private:
   mutable std::mutex mutex_;
   std::array<Sample, kMaxSamples> ring_{};  // guarded by mutex_, like all members below
-  std::size_t count_ = 0;            // number of samples that were added
+  std::size_t sample_count_ = 0;            // number of samples that were added
   Timestamp last_sample_at_{};
 };
 

@@ -21,7 +21,7 @@ namespace {
 contract::MemberInfo member_status(const consensus::Status& raft_status, const consensus::Status::MemberStatus& server) {
   contract::MemberInfo member{.node = server.id,
                           .address = server.address,
-                          .membership = std::string(consensus::to_string(server.membership)),
+                          .membership = std::string(consensus::to_string(server.type)),
                           .site = server.site,
                           .is_leader = server.id == raft_status.leader_id};
   const bool is_self = server.id == raft_status.node_id;
@@ -46,12 +46,12 @@ Task<> fetch_member_status(ServiceContext& services, NodeId node, SteadyTime dea
   constexpr std::size_t kMaxBytes = 32u << 10;
   peer::Query request;
   request.mutable_members();
-  const auto response = co_await await_log(services, deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
-    services.cluster->call_peer({.to = node, .payload = request.SerializeAsString(), .max_response_bytes = kMaxBytes}, timeout,
+  const auto response = co_await await_log_response(services, deadline, [&](auto timeout, consensus::Log::ResponseCallback on_response) {
+    services.cluster->call_peer({.target_node = node, .payload = request.SerializeAsString(), .max_response_bytes = kMaxBytes}, timeout,
                         std::move(on_response));
   });
   if (!response) co_return;
-  const auto parsed = consensus::parse_as<peer::MembersResponse>(*response);
+  const auto parsed = consensus::parse_proto<peer::MembersResponse>(*response);
   if (!parsed) co_return;
   for (const peer::MembersResponse::Member& reported : parsed->members()) {
     const auto member =
@@ -87,7 +87,7 @@ Task<> fetch_peer_statuses(ServiceContext& services, const RequestContext& ctx, 
 std::string handle_members_request(const consensus::Status& raft_status) {
   peer::MembersResponse response;
   response.set_from_leader(has_member_progress(raft_status));
-  for (const contract::MemberInfo& member : cluster_status(raft_status).members) {
+  for (const contract::MemberInfo& member : to_cluster_status(raft_status).members) {
     peer::MembersResponse::Member& out = *response.add_members();
     out.set_node(member.node.text());
     out.set_reachable(member.reachable.value_or(false));
@@ -103,7 +103,7 @@ std::string handle_members_request(const consensus::Status& raft_status) {
   return response.SerializeAsString();
 }
 
-contract::ClusterStatus cluster_status(const consensus::Status& raft_status) {
+contract::ClusterStatus to_cluster_status(const consensus::Status& raft_status) {
   contract::ClusterStatus cluster{.node_id = raft_status.node_id,
                         .role = std::string(to_string(raft_status.role)),
                         .leader_id = raft_status.leader_id,
@@ -115,11 +115,11 @@ contract::ClusterStatus cluster_status(const consensus::Status& raft_status) {
   return cluster;
 }
 
-Task<Result<contract::NodeStatus>> node_status(ServiceContext& services, const RequestContext& ctx,
+Task<Result<contract::NodeStatus>> read_node_status(ServiceContext& services, const RequestContext& ctx,
                                                contract::NodeStatusRequest request) {
   CO_TRYV(require_login(services, ctx, AuditAction::cluster_status));
   const consensus::Status raft_status = services.cluster->status();
-  contract::NodeStatus status{.cluster = cluster_status(raft_status),
+  contract::NodeStatus status{.cluster = to_cluster_status(raft_status),
                               .cluster_id = services.cluster_id,
                               .first_index = raft_status.first_index,
                               .last_index = raft_status.last_index,
@@ -131,7 +131,7 @@ Task<Result<contract::NodeStatus>> node_status(ServiceContext& services, const R
   // The status is needed most when the log thread hangs, and then the workers may all wait for that.
   if (!raft_status.stalled && !raft_status.left_behind) {
     CO_TRY(const auto counts, co_await query_state(services, ctx, WorkKind::query,
-                                                   [](const state::Queries& queries) { return queries.counts(); }));
+                                                   [](const state::Queries& queries) { return queries.count_rows(); }));
     status.counts = {.environments = counts.environments,
                      .applications = counts.applications,
                      .configs = services.view.config_count(),
@@ -150,7 +150,7 @@ Task<Result<contract::NodeStatus>> node_status(ServiceContext& services, const R
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::cluster_checksum, "state"));
   // Not WorkKind::scan: at its low priority, a busy node would never finish in time. Only operators get here.
   CO_TRY(const auto checksum, co_await query_state(services, ctx, WorkKind::query,
-                                              [](const state::Queries& queries) { return queries.checksum(); }));
+                                              [](const state::Queries& queries) { return queries.compute_checksum(); }));
   status.checksum = contract::StateChecksum{.revision = checksum.revision, .applied_index = checksum.applied_index, .sha256 = checksum.sha256};
   co_return status;
 }
@@ -165,10 +165,10 @@ std::string describe_slowness(const consensus::Status& raft_status) {
   return text;
 }
 
-Health check_health(const ServiceContext& services) {
+NodeHealth check_health(const ServiceContext& services) {
   const consensus::Status raft_status = services.cluster->status();
   const bool is_stopping = services.stopping || services.draining;
-  Health out{.serves_reads = !is_stopping && !is_out_of_sync(raft_status),
+  NodeHealth out{.serves_reads = !is_stopping && !is_out_of_sync(raft_status),
              .accepts_writes = !is_stopping && accepts_writes(raft_status),
              .revision = services.view.revision()};
   const auto add_check = [&](std::string_view name, bool ok, std::string_view ok_message, std::string_view failure_message) {
@@ -183,7 +183,7 @@ Health check_health(const ServiceContext& services) {
         : raft_status.removed ? "this node was removed from the cluster and receives no more changes: stop it"
                       : "this node does not have the latest changes of the cluster" + cause + ": use another one");
   // The health check is public: details require a login.
-  const std::string reason = raft_status.quorum_loss    ? "most voters have lost their data (see \"trouble\" of GET /v1/cluster)"
+  const std::string reason = raft_status.quorum_loss_error    ? "most voters have lost their data (see \"trouble\" of GET /v1/cluster)"
                           : !raft_status.error.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
                           : raft_status.stalled        ? slowness
                           : raft_status.catching_up || raft_status.left_behind ? "this node does not have the latest changes"
@@ -216,7 +216,7 @@ Health check_health(const ServiceContext& services) {
 }
 
 std::optional<std::string> not_ready_reason(const ServiceContext& services, bool for_writes) {
-  const Health health = check_health(services);
+  const NodeHealth health = check_health(services);
   if (for_writes ? health.accepts_writes : health.serves_reads) return std::nullopt;
   return health.serves_reads ? "changes are rejected now; see /healthz for the reason" : health.checks.front().message;
 }

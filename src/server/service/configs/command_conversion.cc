@@ -24,8 +24,8 @@ void hide_secret_checksums(const ServiceContext& services, const identity::Calle
 std::vector<std::string> gray_release_names(const ServiceContext& services, std::string_view address) {
   std::vector<std::string> names;
   const view::PackedRelease* const published = services.view.find_packed(address);
-  if (published == nullptr || published->gray() == nullptr) return names;
-  for (const ReleasePtr& gray : published->gray()->contents()) {
+  if (published == nullptr || published->gray_releases() == nullptr) return names;
+  for (const ReleasePtr& gray : published->gray_releases()->contents()) {
     if (!parse_rollout_revision(gray->gray_name)) names.push_back(gray->gray_name);
   }
   return names;
@@ -34,7 +34,7 @@ std::vector<std::string> gray_release_names(const ServiceContext& services, std:
 std::optional<RolloutStatus> to_rollout_status(const log::Outcome& outcome) {
   if (outcome.rollout().addresses().empty()) return std::nullopt;
   const Revision start = outcome.rollout().start_revision();
-  RolloutStatus rollout{.name = start != 0 ? rollout_name(start) : "", .revision = start};
+  RolloutStatus rollout{.name = start != 0 ? make_rollout_name(start) : "", .revision = start};
   for (const std::string& address : outcome.rollout().addresses())
     rollout.configs.push_back({.address = address});
   return rollout;
@@ -47,7 +47,7 @@ PublishResult to_publish_result(const ServiceContext& services, const RequestCon
                 .replayed = outcome.is_duplicate(),
                 .emergency = !ctx.emergency_reason.empty(),
                 .dry_run = ctx.dry_run,
-                .grouped_configs = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
+                .gray_group_configs = {outcome.linked_configs().begin(), outcome.linked_configs().end()},
                 .rollout = to_rollout_status(outcome),
                 .abandoned_rollouts = {outcome.abandoned_rollouts().begin(), outcome.abandoned_rollouts().end()}};
   change.published.reserve(static_cast<std::size_t>(outcome.published_size()));
@@ -87,7 +87,7 @@ Result<> resolve_expected_revision(const ServiceContext& services, const Request
                            std::optional<ExpectedRevision>& expected) {
   if (!expected || expected->match_any || expected->revision == 0) return {};
   const view::PackedRelease* const published = services.view.find_packed(address.to_string());
-  if (published == nullptr || published->gray() == nullptr) return {};
+  if (published == nullptr || published->gray_releases() == nullptr) return {};
   const ReleasePtr seen = services.view.find(published->address(), ctx.instance);
   if (seen->revision != expected->revision) return {};
   if (!seen->gray_name.empty()) {
@@ -102,7 +102,7 @@ void to_proto(const ExpectedRevision& expected, log::Precondition& out) {
   out.set_must_exist(expected.match_any);
 }
 
-void copy_type_fields(const ReleaseInfo& release, log::PublishConfigs::Item& out) {
+void copy_format_metadata(const ReleaseInfo& release, log::PublishConfigs::Item& out) {
   out.set_format(std::string(to_string(release.format)));
   out.set_declared_type(release.declared_type.empty() ? out.format() : release.declared_type);
   out.set_encrypted_data_key(release.encrypted_data_key);

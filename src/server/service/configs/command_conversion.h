@@ -35,6 +35,6 @@ Result<> resolve_expected_revision(const ServiceContext& services, const Request
                            std::optional<ExpectedRevision>& expected);
 
 // For a copy of the content of `release`: its format, declared type and data key.
-void copy_type_fields(const ReleaseInfo& release, log::PublishConfigs::Item& out);
+void copy_format_metadata(const ReleaseInfo& release, log::PublishConfigs::Item& out);
 
 }  // namespace cc::service

@@ -56,7 +56,7 @@ std::vector<view::PackedReleasePtr> list_compared_releases(const ServiceContext&
     found = list_readable_configs(services.view, *ctx.caller, scope + '/', after.empty() ? "" : scope + '/' + after, SIZE_MAX,
                           view::TombstonePolicy::include);
   } else if (after.empty() && can_read_prefix(*ctx.caller, scope)) {
-    found = services.view.list(scope, "", 1, view::TombstonePolicy::include);
+    found = services.view.list_by_prefix(scope, "", 1, view::TombstonePolicy::include);
     std::erase_if(found, [&](const view::PackedReleasePtr& first) { return first->address() != scope; });
   }
   if (ctx.caller->kind == identity::Caller::Kind::anonymous)
@@ -118,7 +118,7 @@ Result<ComparedSide> load_side_at(const HistorySource& source, const ComparedSid
 
 KeyDiff to_compared_key(ChangedKey row, bool is_masked) {
   const auto value = [&](std::optional<std::string>& text) {
-    return text && is_masked ? std::optional(std::string(kMask)) : std::move(text);
+    return text && is_masked ? std::optional(std::string(kSecretMask)) : std::move(text);
   };
   return {.key = std::move(row.key),
           .left = value(row.before),
@@ -158,7 +158,7 @@ std::optional<ConfigDiff> compare_configs(const RequestContext& ctx, const Relea
     return std::nullopt;
   } else if (auto keys = diff_keys_masked(left->format, reveal_content(ctx, *left), right->format, reveal_content(ctx, *right),
                                      is_secret, deadline, mask)) {
-    compared.kind = keys->empty() ? DiffKind::text : DiffKind::keys;
+    compared.kind = keys->empty() ? DiffKind::text_changed : DiffKind::keys_changed;
     compared.keys = *std::move(keys);
   }
   return compared;
@@ -170,14 +170,14 @@ std::vector<KeyDiff> diff_environment_keys(const Release& left, std::string_view
                                        const PromotionRules& rules, const Deadline& deadline) {
   if (!can_flatten(left.format) && (rules.is_secret || is_credential_file(left.address.name, content)))
     return {to_compared_key({.key = left.address.name, .before = "", .after = ""}, true)};
-  return diff_keys_masked(left.format, content, left.format, promoted, rules.is_secret, deadline, kMask, rules.name_normalizer())
+  return diff_keys_masked(left.format, content, left.format, promoted, rules.is_secret, deadline, kSecretMask, rules.name_normalizer())
       .value_or(std::vector<KeyDiff>());
 }
 
 // The left release as a promotion would write it to the right. `specific` gets the values that this changes. If it
 // cannot be promoted, it is compared as it is.
 ReleasePtr apply_target_values(const RequestContext& ctx, const ReleasePtr& left, const ReleasePtr& right,
-                                const std::vector<EnvironmentKeys>& keys, const Deadline& deadline,
+                                const std::vector<EnvironmentKeyPatterns>& keys, const Deadline& deadline,
                                 std::vector<KeyDiff>& specific) {
   if (!left || !right || left == right || left->format != right->format) return left;
   const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
@@ -201,7 +201,7 @@ std::uint64_t size_or_zero(const ReleasePtr& release) {
 // `keys`: the patterns of environment-specific keys, if these are ignored. Returns its cost.
 Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySource& source,
                                    const contract::CompareRequest& request, const ConfigPair& pair,
-                                   const std::optional<std::vector<EnvironmentKeys>>& keys, CompareResponse& out) {
+                                   const std::optional<std::vector<EnvironmentKeyPatterns>>& keys, CompareResponse& out) {
   ComparedSide before, after;
   if (pair.left) {
     TRY(before, load_side_at(source, current_side(ctx, request, *pair.left), request.left.as_of));
@@ -213,13 +213,13 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
   // The end of a page must not tell the size of a hidden content.
   const auto size = [&] { return is_hidden ? 0 : size_or_zero(before.release) + size_or_zero(after.release); };
   const std::uint64_t read_cost = kPairCost + size() / kParseToReadCostRatio;
-  if (!is_hidden) strip_equal_release_sections(ctx, before.release, after.release);
-  ConfigDiff specific{.name = std::string(pair.name), .kind = DiffKind::keys, .left_release = {}, .right_release = {}};
+  if (!is_hidden) strip_common_sections(ctx, before.release, after.release);
+  ConfigDiff specific{.name = std::string(pair.name), .kind = DiffKind::keys_changed, .left_release = {}, .right_release = {}};
   if (keys && !is_hidden)
     before.release = apply_target_values(ctx, before.release, after.release, *keys, source.deadline(), specific.keys);
   if (!specific.keys.empty()) out.environment_specific.push_back(std::move(specific));
   auto compared =
-      compare_configs(ctx, before.release, after.release, is_secret, is_hidden, source.deadline(), keys ? kMask : "");
+      compare_configs(ctx, before.release, after.release, is_secret, is_hidden, source.deadline(), keys ? kSecretMask : "");
   if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
   if (compared) {
     compared->name = pair.name;
@@ -234,7 +234,7 @@ Result<std::uint64_t> compare_pair(const RequestContext& ctx, const HistorySourc
 // be missing in one of the places, which the comparison shows.
 Result<> check_scope_exists(const state::Queries& queries, const std::string& scope, bool has_configs,
                             bool other_has_configs) {
-  const ConfigAddress parts = ConfigAddress::from_parts(split_address(is_config_path(scope) ? scope : scope + '/'));
+  const ConfigAddress parts = ConfigAddress::from_parts(split_config_address(is_config_path(scope) ? scope : scope + '/'));
   TRY(const auto environments, queries.list_environments());
   if (std::ranges::find(environments, parts.environment, &Environment::name) == environments.end())
     return fail(errors::UnknownEnvironment{.name = parts.environment});
@@ -252,7 +252,7 @@ Result<> check_scope_exists(const state::Queries& queries, const std::string& sc
 
 }  // namespace
 
-Result<> validate_scope_path(const std::string& scope, const Limits& limits) {
+Result<> validate_scope_path(const std::string& scope, const SizeLimits& limits) {
   if (is_config_path(scope)) {
     TRYV(ConfigAddress::parse(scope));
     return {};
@@ -272,7 +272,7 @@ std::optional<std::vector<KeyDiff>> compare_keys(Format left_format, std::string
   return diff_keys_masked(left_format, left, right_format, right, is_secret, deadline, "");
 }
 
-void strip_equal_release_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right) {
+void strip_common_sections(const RequestContext& ctx, ReleasePtr& left, ReleasePtr& right) {
   if (!left || !right || left == right || left->format != right->format) return;
   const std::string &on_left = reveal_content(ctx, *left), &on_right = reveal_content(ctx, *right);
   if (on_left == on_right) return;
@@ -292,7 +292,7 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
   for (const CompareSide* scope : {&left, &right}) {
     CO_TRYV(validate_scope_path(scope->scope, services.limits));
     const std::string text = scope->scope + (is_config_path(scope->scope) ? "" : "/");
-    const AddressParts parts = split_address(text);
+    const ConfigAddressParts parts = split_config_address(text);
     if (!ctx.caller->has_permission_anywhere(Permission::read, parts.environment, parts.application))
       CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_compare, scope->scope, parts.environment,
                         parts.application));
@@ -306,7 +306,7 @@ Task<Result<CompareResponse>> compare_scopes(ServiceContext& services, const Req
   auto on_left = list_compared_releases(services, ctx, left.scope, after);
   auto on_right = list_compared_releases(services, ctx, right.scope, after);
   std::vector<ConfigPair> pairs;
-  std::optional<std::vector<EnvironmentKeys>> keys;
+  std::optional<std::vector<EnvironmentKeyPatterns>> keys;
   CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
     pairs = pair_by_name(request, on_left, on_right);
     if (request.ignore_environment_keys) {

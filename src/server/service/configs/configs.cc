@@ -18,11 +18,11 @@ state::VisibilityFilter make_visibility_filter(const RequestContext& ctx, Permis
   return [caller = ctx.caller, permission](const ConfigAddress& address) { return caller->has_permission(permission, address); };
 }
 
-Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueMode value_mode) {
+Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueEncryptionMode value_mode) {
   TRYV(authorize(services, ctx, Permission::read, AuditAction::config_read, address));
   ReleasePtr release = services.view.find(address.to_string(), ctx.instance);
   if (release && !release->deleted) services.read_counts->add(release->address.environment);
-  if (value_mode == ValueMode::encrypted && release && !release->secret) return release;
+  if (value_mode == ValueEncryptionMode::encrypted && release && !release->secret) return release;
   return reveal_or_mask(services, ctx, std::move(release));
 }
 
@@ -61,7 +61,7 @@ log::Command make_publish_command(const ServiceContext& services, const RequestC
   if (request.secret) item.set_secret(*request.secret);
   if (!request.declared_type.empty()) item.set_declared_type(request.declared_type);
   if (!request.encrypted_data_key.empty()) item.set_encrypted_data_key(request.encrypted_data_key);
-  if (request.expected) to_proto(*request.expected, *item.mutable_expected());
+  if (request.expected_revision) to_proto(*request.expected_revision, *item.mutable_expected());
   if (!request.force) enable_skip_unchanged(services, ctx, payload);
   return command;
 }
@@ -71,22 +71,22 @@ log::Command make_publish_command(const ServiceContext& services, const RequestC
 Task<Result<PublishResult>> publish(ServiceContext& services, const RequestContext& ctx, PublishRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
-  CO_TRYV(authorize_secrecy_change(services, ctx, address, request.secret));
-  CO_TRYV(validate_text(services.limits, request.comment, "comment"));
+  CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
+  CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
   CO_TRYV(validate_content_size(services.limits, request.content, address.name));
   CO_TRYV(validate_nacos_metadata(request.declared_type, request.encrypted_data_key));
   CO_TRYV(validate_new_address(services, address));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected));
-  if (!request.allow_empty) CO_TRYV(check_not_emptied(services, address, request.content));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
+  if (!request.allow_empty) CO_TRYV(check_content_not_cleared(services, address, request.content));
   if (request.secret.value_or(is_secret(services, address))) CO_TRYV(check_not_masked(request.content, address.name));
   const Format format = request.format ? *request.format : default_config_format(services, address, request.content);
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   WarningsByAddress warnings;
   do {
     const ContentPolicy policy = make_content_policy(services, address, request.secret.value_or(is_secret(services, address)));
     CO_TRY(ContentCheckResult check_result,
-           co_await check_and_encrypt(services, ctx, policy, address.name, format, request.content, to_plaintext_policy(request.force)));
+           co_await check_and_encrypt_content(services, ctx, policy, address.name, format, request.content, to_plaintext_policy(request.force)));
     outcome = co_await propose(services, ctx, make_publish_command(services, ctx, request, format, check_result));
     warnings[address.to_string()] = std::move(check_result.warnings);
   } while (co_await retry.should_retry(services, ctx, outcome));
@@ -113,7 +113,7 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
     const bool hidden = is_draft_hidden(services, ctx, address, *draft);
     CO_TRY(draft, decrypt_draft_for_validation(services.keyring.get(), ctx, *std::move(draft), is_secret(services, address)));
     if (secret) CO_TRYV(check_not_masked(draft->content, name));
-    auto checked = co_await check_and_encrypt(services, ctx, make_content_policy(services, address, secret), name, format,
+    auto checked = co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), name, format,
                                            draft->content, to_plaintext_policy(force));
     end_secret_validation(ctx);
     if (!checked && hidden) {
@@ -141,11 +141,11 @@ Task<Result<>> add_draft_to_command(ServiceContext& services, const RequestConte
 Task<Result<PublishResult>> publish_draft(ServiceContext& services, const RequestContext& ctx, PublishDraftRequest request) {
   const ConfigAddress& address = request.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_publish, address));
-  CO_TRYV(authorize_secrecy_change(services, ctx, address, request.secret));
-  CO_TRYV(validate_text(services.limits, request.comment, "comment"));
-  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected));
+  CO_TRYV(authorize_secret_flag_change(services, ctx, address, request.secret));
+  CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
+  CO_TRYV(resolve_expected_revision(services, ctx, address, request.expected_revision));
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   WarningsByAddress warnings;
   do {
     log::Command command;
@@ -155,8 +155,8 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
     auto& item = *payload.add_configs();
     if (request.secret) item.set_secret(*request.secret);
     CO_TRYV(co_await add_draft_to_command(services, ctx, address, address.name, request.force, item, warnings));
-    if (request.expected) to_proto(*request.expected, *item.mutable_expected());
-    if (request.expected_draft) to_proto(*request.expected_draft, *item.mutable_expected_draft());
+    if (request.expected_revision) to_proto(*request.expected_revision, *item.mutable_expected());
+    if (request.expected_draft_revision) to_proto(*request.expected_draft_revision, *item.mutable_expected_draft());
     if (!request.force) enable_skip_unchanged(services, ctx, payload);
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
@@ -167,7 +167,7 @@ Task<Result<PublishResult>> publish_draft(ServiceContext& services, const Reques
 Task<Result<PublishResult>> delete_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string comment,
                                    std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::config_delete, address));
-  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
   log::Command command;
   log::DeleteConfig& payload = *command.mutable_delete_config();
@@ -182,19 +182,19 @@ Task<Result<Page<state::ConfigSearchResult>>> list_configs(ServiceContext& servi
                                                     PageRequest page) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::config_list, filter.environment,
                               filter.application));
-  filter.decrypt = [&, keyring = services.keyring](std::string_view address, ReleaseNumber release_number,
+  filter.decrypt_content = [&, keyring = services.keyring](std::string_view address, ReleaseNumber release_number,
                                                std::string_view content) -> std::optional<std::string> {
     if (!can_decrypt(keyring.get(), address)) return std::nullopt;
     return reveal_text(keyring.get(), ctx, {.address = address, .content = content, .is_secret = true, .release_number = release_number});
   };
   filter.exclude_secrets = ctx.caller->kind == identity::Caller::Kind::anonymous;
-  filter.scopes = readable_scopes(*ctx.caller);
+  filter.visible_scopes = readable_scopes(*ctx.caller);
   filter.secret_scopes = readable_scopes(*ctx.caller, Permission::reveal);
-  const WorkKind work = filter.search_in == state::ConfigFilter::SearchTarget::names ? WorkKind::query : WorkKind::scan;
+  const WorkKind work = filter.search_target == state::ConfigFilter::SearchTarget::names ? WorkKind::query : WorkKind::scan;
   CO_TRY(auto found, co_await query_state(services, ctx, work, [&](const state::Queries& queries) {
            return queries.list_configs(filter, page, make_visibility_filter(ctx, Permission::read));
          }));
-  if (filter.exclude_secrets) found.remaining = 0;  // it counts them too
+  if (filter.exclude_secrets) found.unscanned_count = 0;  // it counts them too
   for (state::ConfigSearchResult& config : found.items)
     hide_checksums(services, ctx, config);
   co_return found;

@@ -39,7 +39,7 @@ struct PublishResult {
   bool replayed = false;   // the result of an earlier request with the same idempotency key
   bool emergency = false;  // published despite missing approvals or a freeze time
   bool dry_run = false;    // the change would be accepted; nothing was changed, and `published` is empty
-  std::vector<std::string> grouped_configs{};  // for a gray release: the other configs for which the same was done
+  std::vector<std::string> gray_group_configs{};  // for a gray release: the other configs for which the same was done
   std::vector<PublishedConfig> shadowed_by_gray{};  // for a dry run: key and gray_releases of configs with gray releases
   std::optional<RolloutStatus> rollout{};    // also after a dry run, then without a name
   std::vector<std::string> abandoned_rollouts{};      // names of the rollouts that it has replaced
@@ -51,7 +51,7 @@ struct PublishRequest {
   std::optional<Format> format;  // absent: the format of the published config, otherwise by its name
   std::optional<bool> secret;    // absent: unchanged, even if the config was deleted before
   std::string comment;
-  std::optional<ExpectedRevision> expected;
+  std::optional<ExpectedRevision> expected_revision;
   bool force = false;              // makes a new release of the same content, so that watchers are notified again
   bool allow_empty = false;       // accepts blank content for a config that has content
   bool via_compat_protocol = false;  // its client reads back what it wrote, so it is refused if it needs a rollout
@@ -62,20 +62,20 @@ struct PublishDraftRequest {
   ConfigAddress address;
   std::optional<bool> secret;  // as above
   std::string comment;
-  std::optional<ExpectedRevision> expected;  // of the config
-  std::optional<ExpectedRevision> expected_draft;
+  std::optional<ExpectedRevision> expected_revision;  // of the config
+  std::optional<ExpectedRevision> expected_draft_revision;
   bool force = false;  // also publishes if the config has changed since the draft was created, or has the same content
   bool via_compat_protocol = false;  // as above
 };
 
 // How encrypted values are returned.
-enum class ValueMode {
+enum class ValueEncryptionMode {
   decrypted,   // decrypted, if the caller may see them
   encrypted,  // encrypted, for clients that edit the config and publish it again
 };
 // The release that the caller's instance gets, or the tombstone, from this thread's memory; null if the config has
 // never existed. Secret configs are masked by show() in server/service/secrets/secret_visibility.h.
-Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueMode value_mode = ValueMode::decrypted);
+Result<ReleasePtr> read_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ValueEncryptionMode value_mode = ValueEncryptionMode::decrypted);
 // not_found if there is no such release.
 Task<Result<QueryResult<ReleasePtr>>> read_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address,
                                               ReleaseNumber release_number);

@@ -20,8 +20,8 @@ const ConfigAddress kAddress = ConfigAddress::parse("dev/shop/default/applicatio
 Result<PublishResult> publish(TestNode& node, const RequestContext& ctx, const std::string& content,
                        std::optional<Revision> expected = {}, const ConfigAddress& address = kAddress) {
   return node.run(service::publish(
-      node.context(), ctx,
-      {.address = address, .content = content, .format = std::nullopt, .comment = "why", .expected = expected}));
+      node.services(), ctx,
+      {.address = address, .content = content, .format = std::nullopt, .comment = "why", .expected_revision = expected}));
 }
 
 Code result_code(const auto& result) {
@@ -49,7 +49,7 @@ TEST(Publish, IsVisibleToItsAuthorImmediately) {
   TestNode node;
   const RequestContext admin = node.admin_context();
   const auto change = publish(node, admin, "a: 1\n");
-  const auto release = read_config(node.context(), admin, kAddress);
+  const auto release = read_config(node.services(), admin, kAddress);
   ASSERT_TRUE(release && *release);
   EXPECT_EQ((*release)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ((*release)->revision, change->revision);
@@ -73,12 +73,12 @@ TEST(Publish, AcceptsOneOfTwoChangesBasedOnTheSameRevision) {
   const auto seen = publish(node, node.admin_context(), "a: 1\n")->revision;
   const RequestContext first_ctx = node.admin_context(), other = node.admin_context();
   auto first = node.start(
-      service::publish(node.context(), first_ctx,
-                       {.address = kAddress, .content = "a: 2\n", .format = std::nullopt, .comment = {}, .expected = seen}));
+      service::publish(node.services(), first_ctx,
+                       {.address = kAddress, .content = "a: 2\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
   auto second = node.start(
-      service::publish(node.context(), other,
-                       {.address = kAddress, .content = "a: 3\n", .format = std::nullopt, .comment = {}, .expected = seen}));
-  const auto a = first->value(), b = second->value();
+      service::publish(node.services(), other,
+                       {.address = kAddress, .content = "a: 3\n", .format = std::nullopt, .comment = {}, .expected_revision = seen}));
+  const auto a = first->wait_for_result(), b = second->wait_for_result();
   EXPECT_NE(a.has_value(), b.has_value());
   EXPECT_EQ((a ? b : a).error().code, Code::conflict);
   EXPECT_EQ(node.view().find(kAddress.to_string())->number, 2u);
@@ -96,7 +96,7 @@ TEST(Publish, RejectsContentThatDoesNotMatchItsFormat) {
   ASSERT_EQ(result_code(refused), Code::invalid_argument);
   EXPECT_THAT(refused.error().message, HasSubstr("application.yaml"));
   EXPECT_THAT(refused.error().message, HasSubstr("line 2"));
-  EXPECT_THAT(refused.error().details, HasSubstr("\"line\":2"));
+  EXPECT_THAT(refused.error().details_json, HasSubstr("\"line\":2"));
   EXPECT_EQ(node.view().find(kAddress.to_string()), nullptr);
 }
 
@@ -114,8 +114,8 @@ TEST(Publish, KeepsTheFormatUntilAnotherIsGiven) {
   const ConfigAddress address = ConfigAddress::parse("dev/shop/default/settings").value();
   const auto with = [&](std::string content, std::optional<Format> format) {
     return node.run(
-        service::publish(node.context(), node.admin_context(),
-                         {.address = address, .content = std::move(content), .format = format, .comment = {}, .expected = {}}));
+        service::publish(node.services(), node.admin_context(),
+                         {.address = address, .content = std::move(content), .format = format, .comment = {}, .expected_revision = {}}));
   };
   ASSERT_TRUE(with("{}", Format::json));
   EXPECT_EQ(result_code(with("no json", std::nullopt)), Code::invalid_argument);
@@ -125,14 +125,14 @@ TEST(Publish, KeepsTheFormatUntilAnotherIsGiven) {
 
 TEST(Publish, LimitsSizeAndComment) {
   TestNode node;
-  node.context().limits.max_content_bytes = 100;
+  node.services().limits.max_content_bytes = 100;
   EXPECT_TRUE(publish(node, node.admin_context(), std::string(100, '#')));
   const auto large = publish(node, node.admin_context(), std::string(101, '#'));
   ASSERT_EQ(result_code(large), Code::exhausted);
-  EXPECT_THAT(large.error().details, HasSubstr("\"limit_bytes\":100"));  // HTTP then responds with 413
+  EXPECT_THAT(large.error().details_json, HasSubstr("\"limit_bytes\":100"));  // HTTP then responds with 413
   const auto long_comment = node.run(service::publish(
-      node.context(), node.admin_context(),
-      {.address = kAddress, .content = "", .format = std::nullopt, .comment = std::string(4097, 'x'), .expected = {}}));
+      node.services(), node.admin_context(),
+      {.address = kAddress, .content = "", .format = std::nullopt, .comment = std::string(4097, 'x'), .expected_revision = {}}));
   EXPECT_EQ(result_code(long_comment), Code::invalid_argument);
 }
 
@@ -158,23 +158,23 @@ TEST(PublishDraft, UsesItsContentAndFormatAndDeletesIt) {
   TestNode node;
   const RequestContext admin = node.admin_context();
   ASSERT_TRUE(node.run(
-      save_draft(node.context(), admin, {.address = kAddress, .content = "{}", .format = Format::json, .expected = {}})));
-  const auto change = node.run(publish_draft(node.context(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
+      save_draft(node.services(), admin, {.address = kAddress, .content = "{}", .format = Format::json, .expected_revision = {}})));
+  const auto change = node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = "from draft"}));
   ASSERT_TRUE(change) << change.error().message;
   const auto release = node.view().find(kAddress.to_string());
   EXPECT_EQ(release->content.unchecked_bytes(), "{}");
   EXPECT_EQ(release->format, Format::json);
   EXPECT_EQ(release->sha256, sha256_hex("{}"));
-  EXPECT_EQ(result_code(node.run(read_draft(node.context(), admin, kAddress))), Code::not_found);
-  EXPECT_EQ(result_code(node.run(publish_draft(node.context(), node.admin_context(), {.address = kAddress}))), Code::not_found);
+  EXPECT_EQ(result_code(node.run(read_draft(node.services(), admin, kAddress))), Code::not_found);
+  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))), Code::not_found);
 }
 
 TEST(PublishDraft, ReturnsTheFirstResultForARepeatedRequest) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
   const RequestContext ctx = node.admin_context();
-  const auto first = node.run(publish_draft(node.context(), ctx, {.address = kAddress}));
-  const auto again = node.run(publish_draft(node.context(), ctx, {.address = kAddress}));
+  const auto first = node.run(publish_draft(node.services(), ctx, {.address = kAddress}));
+  const auto again = node.run(publish_draft(node.services(), ctx, {.address = kAddress}));
   ASSERT_TRUE(first && again) << again.error().message;
   EXPECT_TRUE(again->replayed);
   EXPECT_EQ(again->revision, first->revision);
@@ -182,15 +182,15 @@ TEST(PublishDraft, ReturnsTheFirstResultForARepeatedRequest) {
 
 TEST(PublishDraft, KeepsADraftWithInvalidContent) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
-  EXPECT_EQ(result_code(node.run(publish_draft(node.context(), node.admin_context(), {.address = kAddress}))), Code::invalid_argument);
-  EXPECT_TRUE(node.run(read_draft(node.context(), node.admin_context(), kAddress)));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
+  EXPECT_EQ(result_code(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress}))), Code::invalid_argument);
+  EXPECT_TRUE(node.run(read_draft(node.services(), node.admin_context(), kAddress)));
 }
 
 TEST(PublishDraft, RejectsADraftThatWasSavedAfterTheCheck) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
   log::Command command;  // the command that was proposed before the second save
   auto& item = *command.mutable_publish_configs()->add_configs();
   item.mutable_address()->set_environment(kAddress.environment);
@@ -200,18 +200,18 @@ TEST(PublishDraft, RejectsADraftThatWasSavedAfterTheCheck) {
   item.set_from_draft(true);
   item.set_md5(md5_hex("a: 1\n"));
   item.set_format("yaml");
-  EXPECT_EQ(result_code(node.run(propose(node.context(), node.admin_context(), std::move(command)))), Code::conflict);
+  EXPECT_EQ(result_code(node.run(propose(node.services(), node.admin_context(), std::move(command)))), Code::conflict);
   EXPECT_EQ(node.view().find(kAddress.to_string()), nullptr);
 }
 
 TEST(PublishDraft, CanBeLimitedToTheReviewedDraft) {
   TestNode node;
-  const auto reviewed = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
-  const auto newer = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 2\n"}));
+  const auto reviewed = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto newer = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 2\n"}));
   EXPECT_EQ(result_code(node.run(
-                publish_draft(node.context(), node.admin_context(), {.address = kAddress, .expected_draft = reviewed->revision}))),
+                publish_draft(node.services(), node.admin_context(), {.address = kAddress, .expected_draft_revision = reviewed->revision}))),
             Code::conflict);
-  EXPECT_TRUE(node.run(publish_draft(node.context(), node.admin_context(), {.address = kAddress, .expected_draft = newer->revision})));
+  EXPECT_TRUE(node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .expected_draft_revision = newer->revision})));
   EXPECT_EQ(node.view().find(kAddress.to_string())->content.unchecked_bytes(), "a: 2\n");
 }
 
@@ -219,43 +219,43 @@ TEST(Delete, LeavesATombstoneAndContinuesTheVersions) {
   TestNode node;
   const RequestContext admin = node.admin_context();
   publish(node, node.admin_context(), "a: 1\n");
-  const auto deleted = node.run(delete_config(node.context(), node.admin_context(), kAddress, "no longer", {}));
+  const auto deleted = node.run(delete_config(node.services(), node.admin_context(), kAddress, "no longer", {}));
   ASSERT_TRUE(deleted);
   ASSERT_EQ(deleted->published.size(), 1u);
   EXPECT_EQ(deleted->published[0].release_number, 1u);
-  const auto tombstone = read_config(node.context(), admin, kAddress);
+  const auto tombstone = read_config(node.services(), admin, kAddress);
   ASSERT_TRUE(tombstone && *tombstone);
   EXPECT_TRUE((*tombstone)->deleted);
   EXPECT_EQ((*tombstone)->revision, deleted->revision);
-  EXPECT_EQ(result_code(node.run(delete_config(node.context(), node.admin_context(), kAddress, "", {}))), Code::not_found);
+  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", {}))), Code::not_found);
   EXPECT_EQ(publish(node, node.admin_context(), "a: 2\n")->published[0].release_number, 2u);
 }
 
 TEST(Delete, SupportsConditionsAndRequiresItsOwnPermission) {
   TestNode node;
   const auto revision = publish(node, node.admin_context(), "a: 1\n")->revision;
-  EXPECT_EQ(result_code(node.run(delete_config(node.context(), node.admin_context(), kAddress, "", revision - 1))), Code::conflict);
+  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", revision - 1))), Code::conflict);
   node.create_user("dora", {{.role = Role::developer}});
-  EXPECT_EQ(result_code(node.run(delete_config(node.context(), node.make_context(node.make_bearer_token("dora")), kAddress, "", {}))),
+  EXPECT_EQ(result_code(node.run(delete_config(node.services(), node.make_context(node.make_bearer_token("dora")), kAddress, "", {}))),
             Code::permission_denied);
-  EXPECT_TRUE(node.run(delete_config(node.context(), node.admin_context(), kAddress, "", revision)));
+  EXPECT_TRUE(node.run(delete_config(node.services(), node.admin_context(), kAddress, "", revision)));
 }
 
 TEST(Read, RequiresPermission) {
   TestNode node;
   publish(node, node.admin_context(), "a: 1\n");
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "other"}}});
-  EXPECT_EQ(result_code(read_config(node.context(), node.make_context(node.make_bearer_token("vera")), kAddress)), Code::permission_denied);
-  EXPECT_EQ(result_code(read_config(node.context(), node.anonymous_context(), kAddress)), Code::unauthenticated);
+  EXPECT_EQ(result_code(read_config(node.services(), node.make_context(node.make_bearer_token("vera")), kAddress)), Code::permission_denied);
+  EXPECT_EQ(result_code(read_config(node.services(), node.anonymous_context(), kAddress)), Code::unauthenticated);
 }
 
 TEST(Read, ReturnsEveryVersion) {
   TestNode node;
   publish(node, node.admin_context(), "a: 1\n");
   publish(node, node.admin_context(), "a: 2\n");
-  EXPECT_EQ(node.run(read_release(node.context(), node.admin_context(), kAddress, 1)).value().value->content.unchecked_bytes(), "a: 1\n");
-  EXPECT_EQ(node.run(read_release(node.context(), node.admin_context(), kAddress, 2)).value().value->content.unchecked_bytes(), "a: 2\n");
-  EXPECT_EQ(result_code(node.run(read_release(node.context(), node.admin_context(), kAddress, 3))), Code::not_found);
+  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 1)).value().value->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(node.run(read_release(node.services(), node.admin_context(), kAddress, 2)).value().value->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(result_code(node.run(read_release(node.services(), node.admin_context(), kAddress, 3))), Code::not_found);
 }
 
 TEST(List, ShowsOnlyReadableConfigs) {
@@ -263,89 +263,89 @@ TEST(List, ShowsOnlyReadableConfigs) {
   for (const char* key : {"dev/shop/default/a", "dev/other/default/b", "prod/shop/default/c"})
     ASSERT_TRUE(publish(node, node.admin_context(), "", {}, ConfigAddress::parse(key).value()));
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
-  const auto page = node.run(list_configs(node.context(), node.make_context(node.make_bearer_token("vera")), {}, {}));
+  const auto page = node.run(list_configs(node.services(), node.make_context(node.make_bearer_token("vera")), {}, {}));
   ASSERT_TRUE(page);
   std::vector<std::string> keys;
   for (const auto& item : page->items)
     keys.push_back(item.address_text);
   EXPECT_THAT(keys, ElementsAre("dev/shop/default/a", "prod/shop/default/c"));
-  EXPECT_EQ(result_code(node.run(list_configs(node.context(), node.anonymous_context(), {}, {}))), Code::unauthenticated);
+  EXPECT_EQ(result_code(node.run(list_configs(node.services(), node.anonymous_context(), {}, {}))), Code::unauthenticated);
 }
 
 TEST(Drafts, DoNotOverwriteChangesOfAnotherEditor) {
   TestNode node;
-  const auto first = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  const auto first = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
   ASSERT_TRUE(first);
   EXPECT_EQ(first->md5, md5_hex("a: 1\n"));
   ASSERT_TRUE(node.run(
-      save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 2\n", .expected = first->revision})));
-  EXPECT_EQ(result_code(node.run(save_draft(node.context(), node.admin_context(),
-                                        {.address = kAddress, .content = "a: 3\n", .expected = first->revision}))),
+      save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 2\n", .expected_revision = first->revision})));
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(),
+                                        {.address = kAddress, .content = "a: 3\n", .expected_revision = first->revision}))),
             Code::conflict);
-  const auto draft = node.run(read_draft(node.context(), node.admin_context(), kAddress));
+  const auto draft = node.run(read_draft(node.services(), node.admin_context(), kAddress));
   ASSERT_TRUE(draft);
   EXPECT_EQ(draft->content, "a: 2\n");
 }
 
 TEST(Drafts, AcceptInvalidContentAndReportIt) {
   TestNode node;
-  const auto unfinished = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\na: 2\n"}));
+  const auto unfinished = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\na: 2\n"}));
   ASSERT_TRUE(unfinished && unfinished->validation_error);
   EXPECT_THAT(unfinished->validation_error->message, HasSubstr("application.yaml: line 2"));
-  EXPECT_THAT(unfinished->validation_error->details, HasSubstr("\"line\":2"));
+  EXPECT_THAT(unfinished->validation_error->details_json, HasSubstr("\"line\":2"));
   EXPECT_EQ(unfinished->md5, md5_hex("a: 1\na: 2\n"));
-  EXPECT_EQ(node.run(read_draft(node.context(), node.admin_context(), kAddress))->content, "a: 1\na: 2\n");
-  const auto finished = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
+  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->content, "a: 1\na: 2\n");
+  const auto finished = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"}));
   EXPECT_FALSE(finished->validation_error);
   EXPECT_EQ(finished->md5, md5_hex("a: 1\n"));
 }
 
 TEST(Drafts, MustBeTextWithinTheSizeLimit) {
   TestNode node;
-  node.context().limits.max_content_bytes = 10;
-  EXPECT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
-  EXPECT_EQ(result_code(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "\xff"}))),
+  node.services().limits.max_content_bytes = 10;
+  EXPECT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: [\n"})));
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "\xff"}))),
             Code::invalid_argument);
-  EXPECT_EQ(result_code(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = std::string(11, 'x')}))),
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = std::string(11, 'x')}))),
             Code::exhausted);
 }
 
 TEST(Drafts, KeepTheirFormatWhenSavedAgain) {
   TestNode node;
   ASSERT_TRUE(
-      node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "x", .format = Format::text})));
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "y"})));
-  EXPECT_EQ(node.run(read_draft(node.context(), node.admin_context(), kAddress))->format, Format::text);
+      node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "x", .format = Format::text})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "y"})));
+  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kAddress))->format, Format::text);
 }
 
 TEST(Drafts, AreHiddenFromViewers) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "x"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "x"})));
   node.create_user("vera", {{.role = Role::viewer}});
   const RequestContext vera = node.make_context(node.make_bearer_token("vera"));
-  EXPECT_EQ(result_code(node.run(read_draft(node.context(), vera, kAddress))), Code::permission_denied);
-  EXPECT_EQ(result_code(node.run(save_draft(node.context(), vera, {.address = kAddress, .content = "y"}))),
+  EXPECT_EQ(result_code(node.run(read_draft(node.services(), vera, kAddress))), Code::permission_denied);
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), vera, {.address = kAddress, .content = "y"}))),
             Code::permission_denied);
-  EXPECT_EQ(result_code(node.run(list_drafts(node.context(), vera, {}, {}))), Code::permission_denied);
-  EXPECT_EQ(node.run(list_drafts(node.context(), node.admin_context(), {}, {}))->items.size(), 1u);
-  ASSERT_TRUE(node.run(discard_draft(node.context(), node.admin_context(), kAddress, std::nullopt, false)));
-  EXPECT_TRUE(node.run(list_drafts(node.context(), node.admin_context(), {}, {}))->items.empty());
+  EXPECT_EQ(result_code(node.run(list_drafts(node.services(), vera, {}, {}))), Code::permission_denied);
+  EXPECT_EQ(node.run(list_drafts(node.services(), node.admin_context(), {}, {}))->items.size(), 1u);
+  ASSERT_TRUE(node.run(discard_draft(node.services(), node.admin_context(), kAddress, std::nullopt, false)));
+  EXPECT_TRUE(node.run(list_drafts(node.services(), node.admin_context(), {}, {}))->items.empty());
 }
 
 TEST(RollBack, CreatesANewReleaseWithTheOldContent) {
   TestNode node;
   for (const char* content : {"a: 1\n", "a: 2\n", "a: 3\n"})
     publish(node, node.admin_context(), content);
-  const auto change = node.run(roll_back_config(node.context(), node.admin_context(), kAddress, 1, "3 was wrong", {}));
+  const auto change = node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 1, "3 was wrong", {}));
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published[0].release_number, 4u);
   const auto release = node.view().find(kAddress.to_string());
   EXPECT_EQ(release->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ(release->rolled_back_from, 1u);
-  EXPECT_EQ(result_code(node.run(roll_back_config(node.context(), node.admin_context(), kAddress, 9, "", {}))), Code::not_found);
-  EXPECT_EQ(result_code(node.run(roll_back_config(node.context(), node.admin_context(), kAddress, 1, "", change->revision - 1))),
+  EXPECT_EQ(result_code(node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 9, "", {}))), Code::not_found);
+  EXPECT_EQ(result_code(node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 1, "", change->revision - 1))),
             Code::conflict);
-  const auto history = node.run(service::list_releases(node.context(), node.admin_context(), kAddress, {}));
+  const auto history = node.run(service::list_releases(node.services(), node.admin_context(), kAddress, {}));
   ASSERT_TRUE(history);
   ASSERT_EQ(history->value.items.size(), 4u);
   EXPECT_EQ(history->value.items[0].rolled_back_from, 1u);
@@ -355,10 +355,10 @@ TEST(Compare, ComparesVersionsDraftsAndClusters) {
   TestNode node;
   publish(node, node.admin_context(), "a: 1\n");
   publish(node, node.admin_context(), "a: 2\n");
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 3\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 3\n"})));
   const auto sides = [&](const char* before, const char* after) {
     return node.run(
-        load_diff_contents(node.context(), node.admin_context(), kAddress, DiffSide::parse(before).value(), DiffSide::parse(after).value()));
+        load_diff_contents(node.services(), node.admin_context(), kAddress, DiffSide::parse(before).value(), DiffSide::parse(after).value()));
   };
   EXPECT_EQ(sides("1", "draft")->before, "a: 1\n");
   EXPECT_EQ(sides("1", "draft")->after, "a: 3\n");
@@ -371,13 +371,13 @@ TEST(Compare, ComparesVersionsDraftsAndClusters) {
 
 TEST(Compare, ComparesAFirstDraftWithAnEmptyText) {
   TestNode node;
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
-  const auto sides = node.run(load_diff_contents(node.context(), node.admin_context(), kAddress, {}, {.kind = DiffSide::Kind::draft}));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "a: 1\n"})));
+  const auto sides = node.run(load_diff_contents(node.services(), node.admin_context(), kAddress, {}, {.kind = DiffSide::Kind::draft}));
   ASSERT_TRUE(sides);
   EXPECT_EQ(sides->before, "");
   node.create_user("vera", {{.role = Role::viewer}});
   EXPECT_EQ(
-      result_code(node.run(load_diff_contents(node.context(), node.make_context(node.make_bearer_token("vera")), kAddress, {}, {.kind = DiffSide::Kind::draft}))),
+      result_code(node.run(load_diff_contents(node.services(), node.make_context(node.make_bearer_token("vera")), kAddress, {}, {.kind = DiffSide::Kind::draft}))),
       Code::permission_denied);
 }
 
@@ -392,14 +392,14 @@ TEST(Publish, ReplacesContentWithBlankContentOnlyWithForce) {
                                            {{"version", 1}, {"key", "dev/shop/default/application.yaml"}}));
   }
   EXPECT_TRUE(
-      node.run(service::publish(node.context(), node.admin_context(), {.address = kAddress, .content = "", .allow_empty = true})));
+      node.run(service::publish(node.services(), node.admin_context(), {.address = kAddress, .content = "", .allow_empty = true})));
   EXPECT_TRUE(publish(node, node.admin_context(), "\n")) << "it is blank already";
 }
 
 TEST(Drafts, ReplaceContentWithBlankContentOnlyWithForce) {
   TestNode node;
   const auto save = [&](std::string content, bool can_be_empty = false) {
-    return node.run(save_draft(node.context(), node.admin_context(),
+    return node.run(save_draft(node.services(), node.admin_context(),
                                {.address = kAddress, .content = std::move(content), .allow_empty = can_be_empty}));
   };
   ASSERT_TRUE(save("a: 1\n"));
@@ -415,7 +415,7 @@ TEST(Names, RejectDecomposedLetters) {
   const auto refused = publish(node, node.admin_context(), "a: 1\n", {}, decomposed);
   EXPECT_EQ(result_code(refused), Code::invalid_argument);
   EXPECT_THAT(refused.error().message, HasSubstr("ガ.yaml")) << "which can be copied";
-  EXPECT_EQ(result_code(node.run(save_draft(node.context(), node.admin_context(), {.address = decomposed, .content = "a: 1\n"}))),
+  EXPECT_EQ(result_code(node.run(save_draft(node.services(), node.admin_context(), {.address = decomposed, .content = "a: 1\n"}))),
             Code::invalid_argument);
 }
 

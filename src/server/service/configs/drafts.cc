@@ -41,7 +41,7 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
   CO_TRYV(validate_new_address(services, address));
   if (is_secret(services, address)) CO_TRYV(check_not_masked(request.content, address.name));
   if (!request.allow_empty && is_blank_text(request.content)) {
-    CO_TRYV(check_not_emptied(services, address, request.content));
+    CO_TRYV(check_content_not_cleared(services, address, request.content));
     auto before = co_await query_state(services, ctx, WorkKind::query,
                                        [&](const state::Queries& queries) { return queries.get_draft(address); });
     if (before) before = reveal_draft(services.keyring.get(), ctx, *std::move(before), is_secret(services, address));
@@ -64,7 +64,7 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
                                            *request.format, request.content, address.name);
   if (!check_result && check_result.error().code != Code::invalid_argument) co_return fail(check_result.error());
   // Other users can read the draft: values that were decrypted for its author are encrypted again.
-  if (published && published->revealed_copy && try_reveal(ctx, published->address_text, published->number)) {
+  if (published && published->revealed_copy && try_reveal_secret(ctx, published->address_text, published->number)) {
     CO_TRY(request.content,
            co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) {
              const encryption::Document before{.format = published->format, .content = reveal_content(ctx, *published)};
@@ -75,7 +75,7 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
   }
   const std::string md5 = md5_hex(request.content);
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     log::Command command;
     log::SaveDraft& payload = *command.mutable_save_draft();
@@ -84,7 +84,7 @@ Task<Result<DraftResult>> save_draft(ServiceContext& services, const RequestCont
     set_command_content(services.keyring.get(), address, request.content, md5, payload);
     payload.set_base_release(request.base_release.value_or(latest));
     payload.set_require_own_draft(!request.force);
-    if (request.expected) to_proto(*request.expected, *payload.mutable_expected());
+    if (request.expected_revision) to_proto(*request.expected_revision, *payload.mutable_expected());
     outcome = co_await propose(services, ctx, std::move(command));
   } while (co_await retry.should_retry(services, ctx, outcome));
   CO_TRYV(outcome);
@@ -114,14 +114,14 @@ Task<Result<Page<Draft>>> list_drafts(ServiceContext& services, const RequestCon
                                       PageRequest page) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read_draft, AuditAction::draft_list, filter.environment,
                               filter.application));
-  filter.decrypt = [keyring = services.keyring](std::string_view address, ReleaseNumber, std::string_view content) {
-    return decrypt_unguarded(keyring.get(), address, content);  // for sizes and checksums
+  filter.decrypt_content = [keyring = services.keyring](std::string_view address, ReleaseNumber, std::string_view content) {
+    return decrypt_without_access_check(keyring.get(), address, content);  // for sizes and checksums
   };
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
            return queries.list_drafts(filter, page, make_visibility_filter(ctx, Permission::read_draft));
          }));
   for (Draft& draft : found.items) {
-    const ConfigAddress address = ConfigAddress::from_parts(split_address(draft.address));
+    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(draft.address));
     const bool secret = is_secret(services, address, draft), is_author = ctx.caller->matches_actor(draft.author);
     if (secret && is_author) mark_response_private(ctx);
     if (!can_decrypt(services.keyring.get(), draft.address) || (secret && !is_author && !try_reveal_metadata(ctx, address)))

@@ -20,7 +20,7 @@ struct SaveDraftRequest {
   ConfigAddress address;
   std::string content;
   std::optional<Format> format;      // absent: the format of the draft, otherwise of the config, otherwise by its name
-  std::optional<ExpectedRevision> expected;  // revision of the draft; absent: there is none, or it is the caller's own
+  std::optional<ExpectedRevision> expected_revision;  // revision of the draft; absent: there is none, or it is the caller's own
   std::optional<ReleaseNumber> base_release;       // the release on which the content is based; absent: the newest
   bool force = false;                // also replaces another user's draft
   bool allow_empty = false;         // accepts blank content for a config that has content

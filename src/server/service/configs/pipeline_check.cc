@@ -118,11 +118,11 @@ void add_fingerprint_effects(const std::vector<ChangedKey>& rows, ValueEffects& 
       for (std::optional<std::string>& fingerprint : value_fingerprints(value, row.before))
         effects.insert({EffectKind::added, strip_positions(key), row.item_name, std::move(fingerprint), key});
     };
-    if (row.kind == ChangedKey::Kind::value) add(row.key, *row.after);
-    for (const FlatKey& part : row.item_values) {
+    if (row.kind == ChangedKey::Kind::value_changed) add(row.key, *row.after);
+    for (const FlatKeyValue& part : row.item_values) {
       if (!trim(part.value).empty()) add(part.key, part.value);
     }
-    if (row.kind == ChangedKey::Kind::moved || (row.kind == ChangedKey::Kind::item && removed.contains(*row.after)))
+    if (row.kind == ChangedKey::Kind::moved || (row.kind == ChangedKey::Kind::whole_item && removed.contains(*row.after)))
       effects.insert({EffectKind::added, "(order)", "", std::nullopt, row.key});
   }
 }
@@ -146,7 +146,7 @@ Result<ValueEffects> compute_effects(const RequestContext& ctx, const Release& c
       effects.insert({kind, strip_positions(key), row.item_name, text, std::string(key)});
     };
     const EffectKind old_value_effect = row.after ? EffectKind::replaced : EffectKind::removed;
-    for (const FlatKey& part : row.item_values)
+    for (const FlatKeyValue& part : row.item_values)
       add(row.after ? EffectKind::added : old_value_effect, part.key, part.value);
     if (row.before) add(old_value_effect, row.key, *row.before);
     if (row.after) add(EffectKind::added, row.key, *row.after);
@@ -178,7 +178,7 @@ std::optional<std::string> find_undone_key(const ValueEffects& proposed, const V
 }
 
 Error intervention_error(const ReleaseInfo& release) {
-  const std::string time = format_time(release.time);
+  const std::string time = format_timestamp(release.published_at);
   Error description = errors::PipelineChangedByHand{.author = release.author, .time = time, .version = release.number};
   if (release.deleted) description = errors::ImportConfigDeleted{.author = release.author, .time = time};
   if (release.rolled_back_from) description = errors::PipelineRolledBack{.author = release.author, .time = time};
@@ -225,7 +225,7 @@ class PipelineCheck {
     for (const auto& [old, description, is_manual] : since.replaced) {
       const bool hidden = is_hidden(current) || (old && is_hidden(*old));
       const bool is_unknown = hidden && old && !is_own(*old);
-      if (is_unknown && (old->source.empty() || old->rolled_back_from)) continue;
+      if (is_unknown && (old->source_json.empty() || old->rolled_back_from)) continue;
       if (is_unknown || (old && !known && (!is_manual || since.latest.rolled_back_from)))
         return std::optional<Error>(Error(description).with_advice(errors::PipelineCannotCompare{}));
       keeps_newer = keeps_newer && is_manual && !hidden;
@@ -265,7 +265,7 @@ class PipelineCheck {
     if (!draft) return fail(draft.error());
     if (!caller_.matches_actor(draft->author)) {
       if (!is_access_key(draft->author)) return std::nullopt;
-      if ((draft->secret || current.secret) && !try_reveal(ctx_, current.address_text, 0)) return std::nullopt;
+      if ((draft->secret || current.secret) && !try_reveal_secret(ctx_, current.address_text, 0)) return std::nullopt;
     }
     if (file.draft_md5.empty()) return open(file.stored);
     return draft->md5 == file.draft_md5 ? open(draft->content) : std::nullopt;
@@ -291,12 +291,12 @@ class PipelineCheck {
   }
 
   Result<Interventions> find_interventions(const Release& current) const {
-    TRY(const Revision mark, queries_.get_pipeline_mark(current.address_text));
+    TRY(const Revision mark, queries_.get_pipeline_synced_revision(current.address_text));
     // A user who applies files without Git cannot tell own changes from those of others. Only rollbacks count then.
     const auto is_base = [&](const ReleaseInfo& release) {
-      const bool is_user_draft = is_access_key(release.author) && release.change_request == 0 &&
+      const bool is_user_draft = is_access_key(release.author) && release.change_request_id == 0 &&
                                       !release.draft_author.empty() && !is_access_key(release.draft_author);
-      const bool is_from_files = !release.source.empty() && !is_user_draft;
+      const bool is_from_files = !release.source_json.empty() && !is_user_draft;
       return release.revision <= mark || (!release.rolled_back_from && (!is_pipeline_ || is_from_files));
     };
     // A restore publishes each config again, which is neither a run of the pipeline nor a change by hand.
@@ -338,11 +338,11 @@ class PipelineCheck {
       if (is_manual && caller_.matches_actor(period->ended_by)) continue;
       ++count;
       TRY(ReleasePtr content, history_.load_gray_content(current.address, period->content_revision));
-      if (is_manual && content->source.empty()) continue;
-      if (content->change_request != 0 && caller_.matches_actor(period->ended_by)) continue;  // it has updated its own request
+      if (is_manual && content->source_json.empty()) continue;
+      if (content->change_request_id != 0 && caller_.matches_actor(period->ended_by)) continue;  // it has updated its own request
       replaced.push_back({std::move(content),
                           errors::PipelineRolloutStopped{
-                              .name = period->name, .author = period->ended_by, .time = format_time(period->ended_at)}});
+                              .name = period->name, .author = period->ended_by, .time = format_timestamp(period->ended_at)}});
     }
     return {};
   }

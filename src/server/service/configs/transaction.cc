@@ -13,7 +13,7 @@ namespace cc::service {
 namespace {
 
 Result<> authorize_write(ServiceContext& services, const RequestContext& ctx, const WriteOperation& write) {
-  return write.remove ? authorize(services, ctx, Permission::remove, AuditAction::config_delete, write.address)
+  return write.is_deletion ? authorize(services, ctx, Permission::remove, AuditAction::config_delete, write.address)
                       : authorize(services, ctx, Permission::publish, AuditAction::config_publish, write.address);
 }
 
@@ -26,8 +26,8 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
   for (const WriteOperation& write : transaction.writes) {
     auto& item = *publishing.add_configs();
     to_proto(write.address, *item.mutable_address());
-    if (write.expected) to_proto(*write.expected, *item.mutable_expected());
-    if (write.remove) {
+    if (write.expected_revision) to_proto(*write.expected_revision, *item.mutable_expected());
+    if (write.is_deletion) {
       item.set_remove(true);
       continue;
     }
@@ -38,18 +38,18 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
     }
     CO_TRYV(validate_new_address(services, write.address));
     CO_TRYV(validate_content_size(services.limits, write.content, write.address.name));
-    if (!write.allow_empty) CO_TRYV(check_not_emptied(services, write.address, write.content));
+    if (!write.allow_empty) CO_TRYV(check_content_not_cleared(services, write.address, write.content));
     if (is_secret(services, write.address)) CO_TRYV(check_not_masked(write.content, write.address.name));
     const Format format = write.format.value_or(default_config_format(services, write.address, write.content));
     const ContentPolicy policy = make_content_policy(services, write.address, is_secret(services, write.address));
     std::string content = write.content;
     CO_TRY(ContentCheckResult check_result,
-           co_await check_and_encrypt(services, ctx, policy, write.address.name, format, content, to_plaintext_policy(false)));
+           co_await check_and_encrypt_content(services, ctx, policy, write.address.name, format, content, to_plaintext_policy(false)));
     warnings[write.address.to_string()] = check_result.warnings;
     item.set_format(std::string(to_string(format)));
     if (is_secret(services, write.address)) mark_same_as_published(services.view.find(write.address.to_string()), check_result, item);
-    set_command_warnings(policy.secret, check_result.warnings, item);
-    set_command_content(services.keyring.get(), write.address, policy.secret, content, std::move(check_result), item);
+    set_command_warnings(policy.is_secret, check_result.warnings, item);
+    set_command_content(services.keyring.get(), write.address, policy.is_secret, content, std::move(check_result), item);
     if (write.flags) item.set_flags(*write.flags);
   }
   enable_skip_unchanged(services, ctx, publishing);
@@ -67,12 +67,12 @@ Task<Result<log::Command>> make_transaction_command(ServiceContext& services, co
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx, Transaction transaction) {
   for (WriteOperation& write : transaction.writes) {
     CO_TRYV(authorize_write(services, ctx, write));
-    CO_TRYV(resolve_expected_revision(services, ctx, write.address, write.expected));
+    CO_TRYV(resolve_expected_revision(services, ctx, write.address, write.expected_revision));
   }
-  CO_TRYV(validate_text(services.limits, transaction.comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, transaction.comment, "comment"));
 
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   WarningsByAddress warnings;
   do {
     CO_TRY(log::Command command, co_await make_transaction_command(services, ctx, transaction, warnings));

@@ -18,11 +18,11 @@ namespace cc::service {
 
 struct WriteOperation {
   ConfigAddress address;
-  bool remove = false;  // delete it; no effect if it does not exist
+  bool is_deletion = false;  // delete it; no effect if it does not exist
   std::string content;
   std::optional<Format> format;        // absent: the format of the published config, otherwise by its name
   std::optional<std::uint64_t> flags;  // absent: unchanged
-  std::optional<ExpectedRevision> expected;
+  std::optional<ExpectedRevision> expected_revision;
   std::optional<Revision> draft_revision{};  // revision of a draft, which is published instead of `content`
   bool allow_empty = true;         // accepts blank content for a config that has content
 };
@@ -35,7 +35,7 @@ struct Transaction {
 };
 
 // Requires the permission for each write. Unchanged configs get no new version. conflict if a config is not in the
-// expected state, if a draft was saved again, if a config has changed since its draft was created (unless `expected` is
+// expected state, if a draft was saved again, if a config has changed since its draft was created (unless `expected_revision` is
 // the new revision), or if a config in `read_set` has changed since its revision.
 Task<Result<PublishResult>> commit_transaction(ServiceContext& services, const RequestContext& ctx, Transaction transaction);
 

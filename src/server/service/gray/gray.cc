@@ -32,7 +32,7 @@ ReleasePtr find_gray(const ServiceContext& services, const ConfigAddress& addres
   return published && published->gray_releases ? published->gray_releases->find(name) : nullptr;
 }
 
-Result<> check_steps(const GraySteps& steps, const Limits& limits) {
+Result<> check_steps(const GraySteps& steps, const SizeLimits& limits) {
   constexpr std::size_t kMaxSteps = 50;
   constexpr std::chrono::milliseconds kMin = std::chrono::seconds(1), kMax = std::chrono::hours(24 * 90);
   if (steps == GraySteps()) return {};
@@ -92,7 +92,7 @@ Task<Result<>> reencrypt_gray_values(ServiceContext& services, const RequestCont
   if (!services.keyring || !gray || !gray->revealed_copy) co_return Result<>{};
   const auto encrypt = [&, keyring = services.keyring,
                      published = services.view.find(change.address.to_string())](const Deadline& deadline) -> Result<> {
-    if (!check_format(format, content)) return {};  // invalid content is refused later
+    if (!validate_syntax(format, content)) return {};  // invalid content is refused later
     TRY(content, reencrypt_known_values(*keyring, ctx, *published, format, content, encryption::PlaintextPolicy::allow, deadline));
     TRY(content, reencrypt_known_values(*keyring, ctx, *gray, format, content, to_plaintext_policy(change.force), deadline));
     return {};
@@ -105,11 +105,11 @@ Task<Result<>> put_gray_content(ServiceContext& services, const RequestContext& 
   const ConfigAddress& address = change.address;
   const bool secret = is_secret(services, address);
   std::string content = *change.content;
-  if (!change.allow_empty) CO_TRYV(check_not_emptied(services, address, content));
+  if (!change.allow_empty) CO_TRYV(check_content_not_cleared(services, address, content));
   if (secret) CO_TRYV(check_not_masked(content, address.name));
   const Format format = change.format.value_or(default_config_format(services, address, content));
   CO_TRYV(co_await reencrypt_gray_values(services, ctx, change, format, content));
-  CO_TRY(ContentCheckResult check_result, co_await check_and_encrypt(services, ctx, make_content_policy(services, address, secret), address.name,
+  CO_TRY(ContentCheckResult check_result, co_await check_and_encrypt_content(services, ctx, make_content_policy(services, address, secret), address.name,
                                                       format, content, to_plaintext_policy(change.force)));
   warnings = std::move(check_result.warnings);
   log::PublishConfigs::Item& item = *out.mutable_content();
@@ -176,9 +176,9 @@ Result<std::vector<ConfigAddress>> authorize_others(ServiceContext& services, co
                                                 const GrayRelease& gray, bool only_stops) {
   std::vector<ConfigAddress> others;
   for (const std::string& other : gray.grouped_configs) {
-    others.push_back(ConfigAddress::from_parts(split_address(other)));
+    others.push_back(ConfigAddress::from_parts(split_config_address(other)));
     if (only_stops) continue;
-    TRYV(mask_denial(authorize(services, ctx, Permission::publish, action, others.back()),
+    TRYV(mask_denial_as_not_found(authorize(services, ctx, Permission::publish, action, others.back()),
                       errors::GrayHasConfigsOfOthers{.name = gray.name}));
   }
   return others;
@@ -191,7 +191,7 @@ bool only_pauses(const RequestContext& ctx, const GrayChange& change) {
 
 void keep_readable_configs(const RequestContext& ctx, std::vector<std::string>& addresses) {
   std::erase_if(
-      addresses, [&](const std::string& address) { return !ctx.caller->has_permission(Permission::read, ConfigAddress::from_parts(split_address(address))); });
+      addresses, [&](const std::string& address) { return !ctx.caller->has_permission(Permission::read, ConfigAddress::from_parts(split_config_address(address))); });
 }
 
 // Before more instances get the gray releases of these configs: checks their contents like a publish, because schemas
@@ -218,7 +218,7 @@ Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestCo
                                        const log::EndGrayRelease& end, WarningsByAddress& warnings) {
   const AuditAction action = end.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon;
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, address, end.name()));
     CO_TRY(std::vector<ConfigAddress> addresses, authorize_others(services, ctx, action, gray, !end.promote()));
@@ -241,7 +241,7 @@ Task<Result<log::Outcome>> propose_end(ServiceContext& services, const RequestCo
 // content, if try_reveal_metadata() the caller.
 void redact_gray_release(const ServiceContext& services, const RequestContext& ctx, GrayRelease& release) {
   if (release.secret) {
-    const ConfigAddress address = ConfigAddress::from_parts(split_address(release.address));
+    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release.address));
     const ReleasePtr gray = try_reveal_metadata(ctx, address) ? find_gray(services, address, release.name) : nullptr;
     const bool is_visible = gray && gray->revision == release.content_revision;
     release.size = is_visible ? gray->content.size() : 0;
@@ -250,7 +250,7 @@ void redact_gray_release(const ServiceContext& services, const RequestContext& c
   }
   keep_readable_configs(ctx, release.grouped_configs);
   release.steps.encrypted_guard.clear();
-  if (!ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(split_address(release.address))))
+  if (!ctx.caller->has_permission(Permission::publish, ConfigAddress::from_parts(split_config_address(release.address))))
     release.steps.prometheus_url = release.steps.query = release.steps.webhook_url = "";
 }
 
@@ -260,12 +260,12 @@ Task<Result<GrayChangeResult>> put_gray_release(ServiceContext& services, const 
   const ConfigAddress& address = change.address;
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_change, address));
   CO_TRYV(validate_gray_name(change.name));
-  CO_TRYV(validate_text(services.limits, change.comment.value_or(""), "comment"));
+  CO_TRYV(validate_text_field(services.limits, change.comment.value_or(""), "comment"));
   if (change.content) CO_TRYV(validate_content_size(services.limits, *change.content, address.name));
   if (change.rule) CO_TRYV(validate_gray_rule(*change.rule));
   GrayChangeResult changed;
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   const std::optional<GraySteps> requested_steps = change.steps;
   do {
     CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, address, change.name));
@@ -306,12 +306,12 @@ Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& c
   int pages = 0;
   bool knows_any = false;
   for (const std::string& address : addresses) {
-    const ConfigAddress config = ConfigAddress::from_parts(split_address(address));
+    const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
     const Result<GrayRelease> gray = co_await stored_gray_release(services, short_ctx, config, name);
     if (!gray || (gray->rule.slots.empty() && gray->steps.instances > 0)) co_return false;
     InstanceRange range{.address = address};
     do {
-      const auto page = co_await list_instances(services, short_ctx, range, PageRequest::kMaxItems);
+      const auto page = co_await list_instances(services, short_ctx, range, PageRequest::kMaxLimit);
       if (!page || page->is_incomplete() || ++pages > kMaxPages) co_return false;
       for (const Instance& entry : page->items) {
         const ReleasePtr resolved = services.view.find(address, entry.identity);
@@ -327,7 +327,7 @@ Task<bool> selects_no_instance(ServiceContext& services, const RequestContext& c
 Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
                                           std::string comment, std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_promote, address));
-  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   WarningsByAddress warnings;
   const log::EndGrayRelease end = make_end_gray_command(address, std::move(name), std::move(comment), expected, true);
   CO_TRY(log::Outcome outcome, co_await propose_end(services, ctx, address, end, warnings));
@@ -340,22 +340,22 @@ Task<Result<PublishResult>> promote_gray_release(ServiceContext& services, const
 Task<Result<PublishResult>> abandon_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string name,
                                           std::string comment, std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::gray_abandon, address));
-  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   WarningsByAddress none;
   const log::EndGrayRelease end = make_end_gray_command(address, std::move(name), std::move(comment), expected, false);
   CO_TRY(log::Outcome outcome, co_await propose_end(services, ctx, address, end, none));
   PublishResult change = to_publish_result(services, ctx, std::move(outcome));
-  keep_readable_configs(ctx, change.grouped_configs);
+  keep_readable_configs(ctx, change.gray_group_configs);
   co_return change;
 }
 
 Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string address, std::string name) {
   CO_TRY(const RequestContext ctx, co_await make_system_context(services));
-  std::vector<ConfigAddress> addresses{ConfigAddress::from_parts(split_address(address))};
+  std::vector<ConfigAddress> addresses{ConfigAddress::from_parts(split_config_address(address))};
   CO_TRY(const GrayRelease gray, co_await stored_gray_release(services, ctx, addresses.front(), name));
   if (gray.name.empty()) co_return gray_not_found_error(addresses.front(), name);
   for (const std::string& other : gray.grouped_configs)
-    addresses.push_back(ConfigAddress::from_parts(split_address(other)));
+    addresses.push_back(ConfigAddress::from_parts(split_config_address(other)));
   const identity::CallerPtr author = services.user_directory->find_caller_by_name(gray.steps_actor, services.clock.wall_time());
   for (const ConfigAddress& entry : addresses) {
     if (author && author->has_permission(Permission::publish, entry)) continue;
@@ -367,7 +367,7 @@ Task<Result<Revision>> check_gray_step(ServiceContext& services, std::string add
 
 Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& services, const RequestContext& ctx, std::string address,
                                                           bool is_prefix) {
-  const AddressParts scope = split_address(address);
+  const ConfigAddressParts scope = split_config_address(address);
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::gray_list, scope.environment,
                               scope.application));
   CO_TRY(auto found, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
@@ -384,12 +384,12 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
 }
 
 Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name,
-                                     ValueMode value_mode) {
+                                     ValueEncryptionMode value_mode) {
   TRYV(authorize(services, ctx, name == "main" ? Permission::read : Permission::read_draft, AuditAction::config_read,
                  address));
   ReleasePtr release = name == "main" ? services.view.find(address.to_string()) : find_gray(services, address, name);
   if (!release && name != "main") return gray_not_found_error(address, name);
-  if (value_mode == ValueMode::encrypted && release && !release->secret) return release;
+  if (value_mode == ValueEncryptionMode::encrypted && release && !release->secret) return release;
   return reveal_or_mask(services, ctx, std::move(release));
 }
 

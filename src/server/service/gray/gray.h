@@ -72,7 +72,7 @@ Task<Result<std::vector<GrayRelease>>> list_gray_releases(ServiceContext& servic
 // A gray release for the console. Requires the permission to read drafts. "main": the published release, which requires
 // the permission to read.
 Result<ReleasePtr> read_gray_release(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::string_view name,
-                                     ValueMode value_mode);
+                                     ValueEncryptionMode value_mode);
 
 // Whether these configs have instances, and the gray release with this name selects none of them. False also if that
 // is unknown: a node does not answer quickly, its list is still filling, or the leader chooses the first instances.

@@ -57,7 +57,7 @@ Result<> encrypt_guard(const ServiceContext& services, const GraySteps& before, 
   const notifications::OutboundOptions any_address{.address_policy = notifications::AddressPolicy::unchecked};
   if (!is_header_safe(address) || !notifications::validate_url(any_address, address))
     return fail(errors::InvalidGrayGuardAddress{});
-  if (services.notifications != nullptr) TRYV(check_guard_host(services.notifications->allowed_guard_hosts, address));
+  if (services.notification_options != nullptr) TRYV(check_guard_host(services.notification_options->allowed_guard_hosts, address));
   if (!services.keyring) return fail(encryption_not_ready_error());
   steps.encrypted_guard = to_base64url(services.keyring->encrypt(kGuardEncryptionContext, address + '\n' + token));
   const std::string server = notifications::url_origin(address);

@@ -81,8 +81,8 @@ Task<Result<contract::GrayPreview>> preview_gray_release(ServiceContext& service
       if (entry.state == InstanceState::lost) continue;
       const bool is_taken =
           std::ranges::any_of(earlier, [&](const GrayMatcher& other) { return other.matches(entry.identity); });
-      contract::GrayPreviewInstance& item = found[{entry.member_name(), entry.ip}];
-      item.name = escape_unprintable(entry.member_name());
+      contract::GrayPreviewInstance& item = found[{entry.name_or_ip(), entry.ip}];
+      item.name = escape_unprintable(entry.name_or_ip());
       item.ip = entry.ip;
       if (!is_taken && matcher.is_in_audience(entry.identity)) item.matches = true;
       if (!is_taken && matcher.matches(entry.identity)) item.selected = true;

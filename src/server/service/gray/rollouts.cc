@@ -35,7 +35,7 @@ bool keeps_text(const ServiceContext& services, const RequestContext& ctx, const
   if (item.remove() || item.format() != to_string(published.format)) return false;
   if (!can_skip_unchanged(services, ctx, published.address)) return false;
   if (item.from_draft() && !item.has_draft_content()) return false;  // the command lacks the content
-  return decrypt_unguarded(services.keyring.get(), published.address_text, item.content()) == read_for_validation(ctx, published);
+  return decrypt_without_access_check(services.keyring.get(), published.address_text, item.content()) == read_for_validation(ctx, published);
 }
 
 }  // namespace

@@ -20,22 +20,22 @@
 namespace cc::service {
 namespace {
 
-using contract::LastChange;
+using contract::ChangeAttribution;
 
-LastChange to_last_change(const ReleaseInfo& release) {
+ChangeAttribution to_last_change(const ReleaseInfo& release) {
   return {.release_number = release.number,
           .revision = release.revision,
-          .time = release.time,
+          .time = release.published_at,
           .author = release.author,
           .draft_author = release.draft_author,
           .comment = release.comment,
-          .change_request = release.change_request,
+          .change_request = release.change_request_id,
           .emergency_reason = release.emergency_reason,
           .rolled_back_from = release.rolled_back_from,
-          .source = release.source};
+          .source = release.source_json};
 }
 
-LastChange make_unknown_change(const LastChange& oldest, const char* reason) {
+ChangeAttribution make_unknown_change(const ChangeAttribution& oldest, const char* reason) {
   return {
       .unknown_reason = reason, .release_number = oldest.release_number, .revision = oldest.revision, .time = oldest.time, .gray_name = oldest.gray_name};
 }
@@ -60,13 +60,13 @@ WalkOptions make_walk_options(const ServiceContext& services, const ConfigAddres
 class HistoryWalker {
  public:
   // `change` has replaced `older`. Null: all that is left belongs to `change`. Returns whether to continue.
-  using Visitor = std::function<bool(const LastChange& change, const FlatConfig* older)>;
+  using Visitor = std::function<bool(const ChangeAttribution& change, const FlatConfig* older)>;
 
   HistoryWalker(const RequestContext& ctx, const HistorySource& source, WalkOptions options)
       : ctx_(ctx), source_(source), options_(options) {}
 
   // `change`: the one that made `from`. Unless `visit` ends the walk, its last call has no older release.
-  Result<> walk(ReleasePtr from, LastChange change, const Visitor& visit) {
+  Result<> walk(ReleasePtr from, ChangeAttribution change, const Visitor& visit) {
     const ConfigAddress address = from->address;
     // A gray release has the version of its base.
     ReleaseNumber expected = change.gray_name.empty() ? from->number - 1 : from->number;
@@ -89,7 +89,7 @@ class HistoryWalker {
         TRYV(older);
         if (is_hidden_from_caller(ctx_, *older->value)) return finish(contract::kHistorySecret);
         // A restore skips versions. Nodes delete the oldest releases first, so only the archive can have lost some.
-        if (info.number != expected && older->source != archive::ResultSource::node) return finish(contract::kHistoryDeleted);
+        if (info.number != expected && older->source != archive::ResultSource::local_node) return finish(contract::kHistoryDeleted);
         if (!spend(kReleaseCost + older->value->content.size())) return finish(contract::kHistoryTooLong);
         if (reveal_content(ctx_, *older->value) != reveal_content(ctx_, *from) || older->value->format != from->format) {
           const std::optional<FlatConfig> parsed = parse(older->value);
@@ -100,10 +100,10 @@ class HistoryWalker {
         change = to_last_change(info);
         expected = info.number - 1;
       }
-      page.cursor = std::move(found.value.next);
+      page.cursor = std::move(found.value.next_cursor);
       if (!page.cursor.empty()) continue;
       if (is_first(change)) return finish(nullptr);
-      const bool archive_unavailable = options_.has_archive && found.source == archive::ResultSource::node;
+      const bool archive_unavailable = options_.has_archive && found.source == archive::ResultSource::local_node;
       return finish(archive_unavailable ? contract::kHistoryUnavailable : contract::kHistoryDeleted);
     }
   }
@@ -112,7 +112,7 @@ class HistoryWalker {
   // In bytes that are parsed in the same time. The limit allows about 1,000 small releases, or 8 of 1 MiB.
   static constexpr std::size_t kMaxWork = 20u << 20, kReleaseCost = 16u << 10, kEntryCost = 1u << 10;
 
-  bool is_first(const LastChange& change) const {
+  bool is_first(const ChangeAttribution& change) const {
     return change.gray_name.empty() && (change.release_number == 1 || change.revision == options_.created);
   }
 
@@ -125,7 +125,7 @@ class HistoryWalker {
     auto config = flatten_release_verbatim(ctx_, release);
     if (!config) return std::nullopt;
     for (const FlatDocument& document : config->documents) {
-      for (const FlatKey& entry : document.keys)
+      for (const FlatKeyValue& entry : document.keys)
         work_ += entry.key.size() + entry.value.size();
     }
     return *std::move(config);
@@ -142,7 +142,7 @@ class ValueTracker {
  public:
   struct Value {
     std::size_t document = 0;
-    FlatKey flat;
+    FlatKeyValue flat;
     std::size_t line = 0;  // in the newest release, from 0
   };
 
@@ -150,14 +150,14 @@ class ValueTracker {
 
   // Calls `on_changed` for each value that `older` lacks or has in another form, and follows only the others. If none is
   // left, it stays at the newer release.
-  void step_back(const FlatConfig& older, const std::function<void(const Value&, const FlatKey* before)>& on_changed) {
+  void step_back(const FlatConfig& older, const std::function<void(const Value&, const FlatKeyValue* before)>& on_changed) {
     const KeyMatching pairing(older.documents, config_.documents);
     std::vector<Value> unchanged;
     for (const Value& value : values_) {
       // A value that is a list item gets its meaning from its place, as the branches of a flag's rule do.
-      const KeyMatching::Item& item = *pairing.enclosing_items(KeyMatching::after, value.document, value.flat.key).back();
+      const KeyMatching::ListItem& item = *pairing.enclosing_items(KeyMatching::after, value.document, value.flat.key).back();
       const bool has_moved = item.moved && item.key == value.flat.key;
-      const FlatKey* const before =
+      const FlatKeyValue* const before =
           has_moved ? nullptr : pairing.counterpart_value(KeyMatching::after, value.document, value.flat.key);
       if (before != nullptr && is_same_value(older.release->format, *before, config_.release->format, value.flat)) {
         unchanged.push_back({*pairing.counterpart_document(KeyMatching::after, value.document), *before, value.line});
@@ -178,13 +178,13 @@ class ValueTracker {
 // --- one key ---
 
 // `value` must be at a release with the content of `from`. It ends at the release that has changed it.
-Result<KeyHistory> trace_value(HistoryWalker& walker, ReleasePtr from, LastChange change, ValueTracker& value) {
-  KeyHistory found;
-  TRYV(walker.walk(std::move(from), std::move(change), [&](const LastChange& candidate, const FlatConfig* older) {
+Result<KeyBlame> trace_value(HistoryWalker& walker, ReleasePtr from, ChangeAttribution change, ValueTracker& value) {
+  KeyBlame found;
+  TRYV(walker.walk(std::move(from), std::move(change), [&](const ChangeAttribution& candidate, const FlatConfig* older) {
     found.last_change = candidate;
     if (older == nullptr) return false;
     bool is_unchanged = true;
-    value.step_back(*older, [&](const ValueTracker::Value&, const FlatKey* before) {
+    value.step_back(*older, [&](const ValueTracker::Value&, const FlatKeyValue* before) {
       is_unchanged = false;
       if (before != nullptr && !older->release->secret) found.previous_value = before->value;
     });
@@ -194,21 +194,21 @@ Result<KeyHistory> trace_value(HistoryWalker& walker, ReleasePtr from, LastChang
 }
 
 // Follows rollbacks to the change that they have restored.
-Result<LastChange> trace_origin(HistoryWalker& walker, const HistorySource& source, const ConfigAddress& address,
-                                   LastChange change, ValueTracker& value) {
+Result<ChangeAttribution> trace_origin(HistoryWalker& walker, const HistorySource& source, const ConfigAddress& address,
+                                   ChangeAttribution change, ValueTracker& value) {
   while (change.rolled_back_from) {
     const auto restored = source.load_release(address, *change.rolled_back_from);
     if (!restored && restored.error().code == Code::not_found)
-      return LastChange{.unknown_reason = contract::kHistoryDeleted, .release_number = *change.rolled_back_from};
+      return ChangeAttribution{.unknown_reason = contract::kHistoryDeleted, .release_number = *change.rolled_back_from};
     TRYV(restored);
-    TRY(KeyHistory found, trace_value(walker, restored->value, to_last_change(*restored->value), value));
+    TRY(KeyBlame found, trace_value(walker, restored->value, to_last_change(*restored->value), value));
     change = std::move(found.last_change);
   }
   return change;
 }
 
-Result<LastChange> gray_last_change(const state::Queries& queries, const Release& release) {
-  LastChange change = to_last_change(release);
+Result<ChangeAttribution> gray_last_change(const state::Queries& queries, const Release& release) {
+  ChangeAttribution change = to_last_change(release);
   change.gray_name = release.gray_name;
   TRY(const auto running, queries.list_gray_releases(release.address_text, false, {}));
   if (const auto gray = std::ranges::find(running, release.gray_name, &GrayRelease::name); gray != running.end()) {
@@ -233,7 +233,7 @@ class LineBlamer {
     std::vector<ValueTracker::Value> values;
     for (std::size_t number = 0; const FlatDocument& document : config.documents) {
       for (std::size_t i = 0; i < document.keys.size(); ++i) {
-        values.push_back({number, document.keys[i], std::min(document.lines[i], unassigned_) - 1});
+        values.push_back({number, document.keys[i], std::min(document.line_numbers[i], unassigned_) - 1});
         ++values_in_line[values.back().line];
       }
       ++number;
@@ -245,10 +245,10 @@ class LineBlamer {
   }
 
   // A HistoryWalker::Visitor.
-  bool visit(const LastChange& change, const FlatConfig* older) {
+  bool visit(const ChangeAttribution& change, const FlatConfig* older) {
     const std::size_t unassigned_before = unassigned_;
     if (older != nullptr) {
-      by_value_.step_back(*older, [&](const ValueTracker::Value& value, const FlatKey*) {
+      by_value_.step_back(*older, [&](const ValueTracker::Value& value, const FlatKeyValue*) {
         if (line_changes_[value.line] == kNone) assign(value.line);
       });
       compare_text(*older->release);
@@ -299,7 +299,7 @@ class LineBlamer {
   ValueTracker by_value_;                    // the lines with exactly one value
   std::vector<std::size_t> line_changes_;  // index in changes_, or kNone
   std::size_t unassigned_ = 0;                     // number of lines without a change
-  std::vector<LastChange> changes_;
+  std::vector<ChangeAttribution> changes_;
 };
 
 }  // namespace
@@ -328,22 +328,22 @@ Task<Result<contract::BlameResponse>> blame_config(ServiceContext& services, con
       });
 }
 
-Task<Result<KeyHistory>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config, std::size_t document_index,
+Task<Result<KeyBlame>> blame_key(ServiceContext& services, const RequestContext& ctx, const FlatConfig& config, std::size_t document_index,
                                    const std::string& key) {
   const Release& release = *config.release;
   const WalkOptions options = make_walk_options(services, release.address);
-  co_return co_await query_history(services, ctx, WorkKind::parse, [&](const HistorySource& source) -> Result<KeyHistory> {
+  co_return co_await query_history(services, ctx, WorkKind::parse, [&](const HistorySource& source) -> Result<KeyBlame> {
     TRY(const FlatConfig written, flatten_release_verbatim(ctx, config.release));
-    const FlatKeys& keys = written.documents[document_index].keys;
-    ValueTracker value(written, {{document_index, *std::ranges::find(keys, key, &FlatKey::key)}});
-    LastChange change = to_last_change(release);
+    const FlatKeyValues& keys = written.documents[document_index].keys;
+    ValueTracker value(written, {{document_index, *std::ranges::find(keys, key, &FlatKeyValue::key)}});
+    ChangeAttribution change = to_last_change(release);
     if (!release.gray_name.empty()) {
       TRY(change, gray_last_change(services.queries.with_deadline(source.deadline()), release));
     }
     HistoryWalker walker(ctx, source, options);
-    TRY(KeyHistory found, trace_value(walker, config.release, std::move(change), value));
+    TRY(KeyBlame found, trace_value(walker, config.release, std::move(change), value));
     if (found.last_change.rolled_back_from) {
-      TRY(found.origin, trace_origin(walker, source, release.address, found.last_change, value));
+      TRY(found.restored_change, trace_origin(walker, source, release.address, found.last_change, value));
     }
     return found;
   });

@@ -62,9 +62,9 @@ Task<Result<IdentifiedInstance>> identify_instance(ServiceContext& services, con
   CO_TRY(const InstancePage others, co_await list_instances(services, ctx, range, kMaxRecords));
   for (const InstancePage* const part : {&listing, &others}) {
     for (const Instance& item : part->items) {
-      if (item.owner == latest->owner && item.member_name() == latest->member_name() &&
+      if (item.principal_name == latest->principal_name && item.name_or_ip() == latest->name_or_ip() &&
           item.identity.application == latest->identity.application && item.release_number != 0)
-        found.configs.insert(item.address);
+        found.configs.insert(item.config_address);
     }
   }
   co_return found;
@@ -87,21 +87,21 @@ Task<Result<ClientSources>> select_instance_configs(ServiceContext& services, co
   constexpr std::size_t kMaxConfigs = 100;
   std::vector<std::string> keys(configs.begin(), configs.end());
   std::ranges::sort(keys, {}, [&](const std::string& key) {
-    return std::pair(split_address(key).application != query.application, std::string_view(key));
+    return std::pair(split_config_address(key).application != query.application, std::string_view(key));
   });
   keys.resize(std::min(keys.size(), kMaxConfigs));
   ClientSources found;
   for (const std::string& key : keys) {
     ReleasePtr release = services.view.find(key, ctx.instance);
     if (!release || release->deleted) continue;
-    const Result<FlatConfigPtr> config = co_await inspect_config(services, ctx, std::move(release));
+    const Result<FlatConfigPtr> config = co_await load_config_for_display(services, ctx, std::move(release));
     if (!config && config.error().code != Code::invalid_argument) co_return fail(config.error());
     if (!config) continue;
     for (const FlatDocument& document : std::views::reverse((*config)->documents)) {
       if (document.profile_expressions.empty()) found.sources.push_back({.config = *config, .document = &document, .name = key});
     }
   }
-  found.merge = [all_sources = found.sources] { return merge_sources(all_sources); };
+  found.merge_keys = [all_sources = found.sources] { return merge_sources(all_sources); };
   co_return found;
 }
 
@@ -124,8 +124,8 @@ class KeyLocator {
 
   Result<std::optional<contract::KeySource>> find(const PropertySource& source) {
     const Release& release = *source.config->release;
-    const FlatKeys& keys = source.document->keys;
-    const auto found = std::ranges::find(keys, key_, &FlatKey::key);
+    const FlatKeyValues& keys = source.document->keys;
+    const auto found = std::ranges::find(keys, key_, &FlatKeyValue::key);
     if (found == keys.end() || !seen_.emplace(release.address_text, release.gray_name, document_index(source)).second)
       return std::nullopt;
     TRY(contract::KeySource located, locate(source, static_cast<std::size_t>(found - keys.begin())));
@@ -137,11 +137,11 @@ class KeyLocator {
     const Release& release = *source.config->release;
     const std::string& value = source.document->keys.at(index).value;
     if (parsed_ != source.config) {  // the documents of a config usually follow each other
-      TRY(with_lines_, flatten_with_lines(release.format, reveal_content(ctx_, release)));
+      TRY(with_lines_, flatten_config_with_lines(release.format, reveal_content(ctx_, release)));
       parsed_ = source.config;
     }
     return contract::KeySource{.config = release.address_text,
-                               .line = with_lines_.at(document_index(source)).lines.at(index),
+                               .line = with_lines_.at(document_index(source)).line_numbers.at(index),
                                .release_number = release.number,
                                .gray_name = release.gray_name,
                                .value = value,
@@ -166,11 +166,11 @@ std::string relaxed_key_name(std::string_view key) {
 }
 
 // The key that is nearest to a mistyped one, if there is one. The limits keep the work small.
-std::vector<std::string> find_misspelled_keys(std::string_view key, const FlatKeys& merged) {
+std::vector<std::string> find_misspelled_keys(std::string_view key, const FlatKeyValues& merged) {
   constexpr std::size_t kMaxKey = 100, kMaxCompared = 1000, kMaxEditDistance = 2;
   if (key.size() > kMaxKey) return {};
   std::vector<std::string_view> candidates;
-  for (const FlatKey& entry : merged) {
+  for (const FlatKeyValue& entry : merged) {
     if (entry.key != key && entry.key.size() <= key.size() + kMaxEditDistance && key.size() <= entry.key.size() + kMaxEditDistance)
       candidates.push_back(entry.key);
     if (candidates.size() == kMaxCompared) break;
@@ -180,11 +180,11 @@ std::vector<std::string> find_misspelled_keys(std::string_view key, const FlatKe
   return {std::string(closest)};
 }
 
-std::vector<std::string> find_similar_keys(std::string_view key, const FlatKeys& merged, bool match_substring) {
+std::vector<std::string> find_similar_keys(std::string_view key, const FlatKeyValues& merged, bool match_substring) {
   constexpr std::size_t kMaxSimilar = 20;
   const std::string relaxed = relaxed_key_name(key);
   std::vector<std::string> similar;
-  for (const FlatKey& entry : merged) {
+  for (const FlatKeyValue& entry : merged) {
     const std::string name = relaxed_key_name(entry.key);
     if (entry.key != key && (match_substring ? name.contains(relaxed) : name == relaxed)) similar.push_back(entry.key);
     if (similar.size() == kMaxSimilar) break;
@@ -194,7 +194,7 @@ std::vector<std::string> find_similar_keys(std::string_view key, const FlatKeys&
 }
 
 bool has_encrypted_directive(const FlatDocument& document) {
-  return std::ranges::any_of(document.directives, encryption::has_encrypted_values, &FlatKey::value) ||
+  return std::ranges::any_of(document.import_directives, encryption::has_encrypted_values, &FlatKeyValue::value) ||
          std::ranges::any_of(document.profile_expressions, encryption::has_encrypted_values);
 }
 
@@ -216,8 +216,8 @@ void list_merged_configs(const PropertySources& sources, contract::ExplainKeyRes
 Result<const PropertySource*> locate_key(const RequestContext& ctx, const ClientSources& client_sources,
                                          const std::vector<ReplacedSources>& replaced, const Deadline& deadline,
                                          contract::ExplainKeyResponse& out) {
-  const FlatKeys merged = client_sources.merge();
-  const auto value = std::ranges::find(merged, out.key, &FlatKey::key);
+  const FlatKeyValues merged = client_sources.merge_keys();
+  const auto value = std::ranges::find(merged, out.key, &FlatKeyValue::key);
   const bool has_value = value != merged.end();
   out.similar_keys = find_similar_keys(out.key, merged, !has_value);
   list_merged_configs(client_sources.sources, out);
@@ -249,9 +249,9 @@ Result<const PropertySource*> locate_key(const RequestContext& ctx, const Client
 // Fills in all keys, in place of one. The source that it returns is always null. Blocks.
 Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const ClientSources& client_sources, std::string_view application,
                                             const Deadline& deadline, contract::ExplainKeyResponse& out) {
-  const FlatKeys merged = client_sources.merge();
+  const FlatKeyValues merged = client_sources.merge_keys();
   std::set<std::string_view> with_value;
-  for (const FlatKey& item : merged)
+  for (const FlatKeyValue& item : merged)
     with_value.insert(item.key);
   list_merged_configs(client_sources.sources, out);
 
@@ -260,7 +260,7 @@ Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const Cli
   for (const PropertySource& source : client_sources.sources) {
     if (deadline.is_expired()) return fail(errors::ExplainTimeout{});
     const bool is_own = source.config->release->address.application == application;
-    const FlatKeys& keys = source.document->keys;
+    const FlatKeyValues& keys = source.document->keys;
     for (std::size_t index = 0; index < keys.size(); ++index) {
       const std::string& name = keys[index].key;
       const bool is_first = !rows.contains(name);
@@ -283,10 +283,10 @@ Result<const PropertySource*> list_all_keys(const RequestContext& ctx, const Cli
 
 // Removes a secret value, or decrypts it.
 void hide_or_reveal(const ServiceContext& services, const RequestContext& ctx, bool reveal, contract::KeySource& source) {
-  const ConfigAddress address = ConfigAddress::from_parts(split_address(source.config));
+  const ConfigAddress address = ConfigAddress::from_parts(split_config_address(source.config));
   source.secret = source.secret || is_secret(services, address);
   if (!source.secret) return;
-  if (!reveal || !try_reveal(ctx, source.config, source.release_number)) return source.value.reset();
+  if (!reveal || !try_reveal_secret(ctx, source.config, source.release_number)) return source.value.reset();
   if (services.keyring) source.value = encryption::decrypt_values(*services.keyring, address, Format::text, *source.value);
 }
 
@@ -311,18 +311,18 @@ Task<std::vector<ReplacedSources>> select_replaced(ServiceContext& services, Req
 
 Task<Result<ClientSources>> select_merged_sources(ServiceContext& services, const RequestContext& ctx,
                                                   const contract::ExplainKeyRequest& query) {
-  SourcesRequest request{
+  PropertySourcesRequest request{
       .environment = query.environment, .applications = {query.application}, .cluster = query.cluster};
   if (query.profiles) request.profiles = parse_name_list(*query.profiles);
   std::vector<std::string> omitted = apply_config_selection(services, ctx, query.configs, request);
   CO_TRYV(authorize_sources(services, ctx, request));
-  CO_TRY(PropertySources sources, co_await inspect_sources(services, ctx, request));
+  CO_TRY(PropertySources sources, co_await load_sources_for_display(services, ctx, request));
   const std::string& shared = services.user_directory->policy().shared_application;
   ClientSources found{
       .sources = sources,
-      .is_shared_hidden = !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
-      .omitted = remove_selected_names(std::move(omitted), sources)};
-  found.merge = [all_sources = std::move(sources)] { return merge_sources(all_sources); };
+      .has_hidden_shared_configs = !shared.empty() && !ctx.caller->has_permission(Permission::read, query.environment, shared),
+      .omitted_config_names = remove_selected_names(std::move(omitted), sources)};
+  found.merge_keys = [all_sources = std::move(sources)] { return merge_sources(all_sources); };
   co_return found;
 }
 
@@ -352,15 +352,15 @@ Task<Result<contract::ExplainKeyResponse>> explain_key(ServiceContext& services,
            return query.key.empty() ? list_all_keys(ctx, client_sources, query.application, deadline, explanation)
                                      : locate_key(ctx, client_sources, replaced, deadline, explanation);
          }));
-  explanation.omitted_configs = std::move(client_sources.omitted);
-  if (client_sources.is_shared_hidden) {
+  explanation.omitted_configs = std::move(client_sources.omitted_config_names);
+  if (client_sources.has_hidden_shared_configs) {
     explanation.unreadable.push_back({.name = query.environment + "/" + services.user_directory->policy().shared_application,
                                   .reason = contract::kUnreadableSharedApplication});
   }
   if (winner != nullptr) {
-    CO_TRY(KeyHistory key_history, co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
+    CO_TRY(KeyBlame key_history, co_await blame_key(services, ctx, *winner->config, document_index(*winner), query.key));
     explanation.last_change = std::move(key_history.last_change);
-    explanation.origin = std::move(key_history.origin);
+    explanation.origin = std::move(key_history.restored_change);
     hide_or_reveal(services, ctx, query.reveal, *explanation.source);
     if (!explanation.source->secret && key_history.previous_value && !encryption::has_encrypted_values(*key_history.previous_value))
       explanation.previous_value = std::move(key_history.previous_value);

@@ -15,12 +15,12 @@
 
 namespace cc::service {
 
-// What a client gets. The configs are those of inspect_config().
+// What a client gets. The configs are those of load_config_for_display().
 struct ClientSources {
   PropertySources sources{};
-  std::function<FlatKeys()> merge{};  // its keys and values; called on a worker
-  bool is_shared_hidden = false;  // it may also get configs of the shared application, which the caller may not read
-  std::vector<std::string> omitted{};  // see apply_config_selection()
+  std::function<FlatKeyValues()> merge_keys{};  // its keys and values; called on a worker
+  bool has_hidden_shared_configs = false;  // it may also get configs of the shared application, which the caller may not read
+  std::vector<std::string> omitted_config_names{};  // see apply_config_selection()
 };
 // The sources for RequestContext::instance.
 using ClientSourceSelector = Task<Result<ClientSources>> (*)(ServiceContext&, const RequestContext&, const contract::ExplainKeyRequest&);

@@ -54,9 +54,9 @@ Task<Result<>> check_rollback_schemas_async(ServiceContext& services, const Requ
 
 // If one side is masked, the two are not compared: otherwise a caller could verify a guess of the secret.
 void mask_diff_contents(DiffContents& sides, bool before, bool after, bool same) {
-  const std::string hidden = std::string(kMask) + "\n";
+  const std::string hidden = std::string(kSecretMask) + "\n";
   if (before) sides.before = hidden;
-  if (after) sides.after = before && !same ? std::string(kMask) + " (not compared)\n" : hidden;
+  if (after) sides.after = before && !same ? std::string(kSecretMask) + " (not compared)\n" : hidden;
 }
 
 }  // namespace
@@ -154,10 +154,10 @@ Result<> check_rollback_schemas(const RequestContext& ctx, ContentPolicy policy,
 Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, ReleaseNumber target_release,
                                std::string comment, std::optional<ExpectedRevision> expected) {
   CO_TRYV(authorize(services, ctx, Permission::publish, AuditAction::config_rollback, address));
-  CO_TRYV(validate_text(services.limits, comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, comment, "comment"));
   CO_TRYV(resolve_expected_revision(services, ctx, address, expected));
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     log::Command command;
     log::RollBackConfig& payload = *command.mutable_roll_back_config();
@@ -173,11 +173,11 @@ Task<Result<PublishResult>> roll_back_config(ServiceContext& services, const Req
                                         [&](const HistorySource& source) { return source.load_release(address, target_release); });
       // The command contains the content when nodes no longer have it, or have it unencrypted and the config is secret
       // now.
-      if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::node)) {
+      if (old && (encrypts || !policy.schemas.empty() || old->source != archive::ResultSource::local_node)) {
         const Release& release = *old->value;
         CO_TRYV(co_await check_rollback_schemas_async(services, ctx, policy, release));
         log::PublishConfigs::Item& archived = *payload.mutable_archived();
-        copy_type_fields(release, archived);
+        copy_format_metadata(release, archived);
         set_command_content(services.keyring.get(), address, release.secret || is_secret(services, address),
                     read_for_validation(ctx, release),
                     {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()}, archived);

@@ -11,55 +11,55 @@
 
 namespace cc::service {
 
-bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& moment) {
-  if (const auto* const limit = std::get_if<Revision>(&moment)) return revision <= *limit;
-  if (const auto* const limit = std::get_if<Timestamp>(&moment)) return time <= *limit;
+bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& as_of) {
+  if (const auto* const limit = std::get_if<Revision>(&as_of)) return revision <= *limit;
+  if (const auto* const limit = std::get_if<Timestamp>(&as_of)) return time <= *limit;
   return true;
 }
 
-bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& moment) {
-  return is_committed_as_of(release.revision, release.time, moment);
+bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& as_of) {
+  return is_committed_as_of(release.revision, release.published_at, as_of);
 }
 
 Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope,
-                                   const contract::PointInTime& moment) {
-  if (std::holds_alternative<std::monostate>(moment)) return {};
+                                   const contract::PointInTime& as_of) {
+  if (std::holds_alternative<std::monostate>(as_of)) return {};
   TRY(const state::PurgeWatermark purged, queries.get_purge_watermark());
-  if (purged.revision == 0 || is_committed_as_of(purged.revision, purged.time, moment)) return {};
-  return fail(errors::DeletedConfigsNotKept{.place = scope, .time = format_time(purged.time)});
+  if (purged.revision == 0 || is_committed_as_of(purged.revision, purged.deleted_at, as_of)) return {};
+  return fail(errors::DeletedConfigsNotKept{.place = scope, .time = format_timestamp(purged.deleted_at)});
 }
 
-Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& moment, GapPolicy gap_policy) const {
-  std::optional<ReleaseInfo> later;  // the oldest release after `moment` so far
+Result<ReleaseNumber> HistorySource::release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of, GapPolicy gap_policy) const {
+  std::optional<ReleaseInfo> later;  // the oldest release after `as_of` so far
   // What happened between a backup and its restore is unknown.
   const auto check_restore = [&](const ReleaseInfo* candidate) -> Result<> {
     if (gap_policy == GapPolicy::ignore || !later || later->author != "restore") return {};
-    if (candidate != nullptr && moment == contract::PointInTime(candidate->revision)) return {};
+    if (candidate != nullptr && as_of == contract::PointInTime(candidate->revision)) return {};
     TRY(const auto backup, local_queries_.get_restored_backup(later->revision));
-    if (!is_committed_as_of(backup.revision + 1, backup.time + std::chrono::seconds(1), moment) && backup.revision != 0) return {};
+    if (!is_committed_as_of(backup.revision + 1, backup.created_at + std::chrono::seconds(1), as_of) && backup.revision != 0) return {};
     return fail(errors::HistoryLostByRestore{.key = address.to_string(), .revision = later->revision});
   };
-  for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxItems) {
+  for (PageRequest page{.limit = 4, .cursor = {}};; page.limit = PageRequest::kMaxLimit) {
     TRY(const auto found, list_releases(address, page));
     for (const ReleaseInfo& info : found.value.items) {
-      if (is_published_as_of(info, moment)) {
+      if (is_published_as_of(info, as_of)) {
         TRYV(check_restore(&info));
         return info.deleted ? 0 : info.number;
       }
       later = info;
     }
-    if (found.value.next.empty()) break;
-    page.cursor = found.value.next;
+    if (found.value.next_cursor.empty()) break;
+    page.cursor = found.value.next_cursor;
   }
   TRYV(check_restore(nullptr));
   // The other product may have had the config for longer: Nacos deletes history after 30 days.
-  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) && std::holds_alternative<Timestamp>(moment))
-    return fail(errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_time(later->time)});
+  if (gap_policy == GapPolicy::reject && later && is_imported_author(later->author) && std::holds_alternative<Timestamp>(as_of))
+    return fail(errors::ImportedHistoryBeginsLater{.key = address.to_string(), .time = format_timestamp(later->published_at)});
   if (!later || later->number != 1 || later->deleted) {
     TRY(const bool is_complete, local_queries_.has_full_history(address));
     if (!is_complete) return fail(errors::HistoryNotKept{.key = address.to_string()});
   }
-  TRYV(check_tombstones_retained(local_queries_, address.to_string(), moment));  // it may have existed once before
+  TRYV(check_tombstones_retained(local_queries_, address.to_string(), as_of));  // it may have existed once before
   return 0;
 }
 
@@ -85,9 +85,9 @@ Result<ReleasePtr> HistorySource::load_gray_content(const ConfigAddress& address
   return decrypt(std::move(found));
 }
 
-Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address, ReleaseNumber first,
-                                                                  ReleaseNumber last) const {
-  return archive_ != nullptr ? archive_->list_gray_contents(local_queries_, address, first, last, deadline_) : local_queries_.list_gray_contents(address);
+Result<std::vector<GrayContentInfo>> HistorySource::list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release,
+                                                                  ReleaseNumber last_release) const {
+  return archive_ != nullptr ? archive_->list_gray_contents(local_queries_, address, first_release, last_release, deadline_) : local_queries_.list_gray_contents(address);
 }
 
 Result<ReleasePtr> HistorySource::decrypt(ReleasePtr stored) const {

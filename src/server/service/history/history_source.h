@@ -17,12 +17,12 @@ namespace cc::service {
 using archive::QueryResult;
 
 // Whether the commit with this revision and time was made by then.
-bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& moment);
+bool is_committed_as_of(Revision revision, Timestamp time, const contract::PointInTime& as_of);
 // The same for a release or tombstone.
-bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& moment);
+bool is_published_as_of(const ReleaseInfo& release, const contract::PointInTime& as_of);
 
 // not_found if `scope` may have had configs at that time that the nodes have forgotten since (history.age).
-Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope, const contract::PointInTime& moment);
+Result<> check_tombstones_retained(const state::Queries& queries, const std::string& scope, const contract::PointInTime& as_of);
 
 class HistorySource {
  public:
@@ -41,13 +41,13 @@ class HistorySource {
   // `reject`: also if a later restore has dropped versions, of which one may have been published then, or if
   // an imported history begins after that time.
   enum class GapPolicy : unsigned char { ignore, reject };
-  Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& moment,
+  Result<ReleaseNumber> release_number_at(const ConfigAddress& address, const contract::PointInTime& as_of,
                              GapPolicy gap_policy = GapPolicy::ignore) const;
 
   // The content that a gray release got in this revision. not_found if there is none, or if it is no longer kept.
   Result<ReleasePtr> load_gray_content(const ConfigAddress& address, Revision revision) const;
-  // Newest first. At least those that are based on the releases `first` to `last`.
-  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address, ReleaseNumber first, ReleaseNumber last) const;
+  // Newest first. At least those that are based on the releases `first_release` to `last_release`.
+  Result<std::vector<GrayContentInfo>> list_gray_contents(const ConfigAddress& address, ReleaseNumber first_release, ReleaseNumber last_release) const;
   // See open_draft().
   Result<Draft> load_draft(const RequestContext& ctx, const ConfigAddress& address, bool is_config_secret) const;
 

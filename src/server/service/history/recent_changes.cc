@@ -23,8 +23,8 @@ namespace {
 
 constexpr std::size_t kMaxRecentChanges = 100, kMaxListedScopes = 10, kMaxKeysPerChange = 5;
 
-state::ChangeFilter make_change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
-  state::ChangeFilter filter{
+state::RecentChangeFilter make_change_filter(const identity::Caller& caller, const contract::RecentChangesQuery& query) {
+  state::RecentChangeFilter filter{
       .scopes = {}, .since = query.since, .until = query.until, .author = query.author, .emergency_only = query.emergency};
   const auto intersect = [](const std::string& readable, const std::string& requested) -> std::optional<std::string> {
     if (readable.empty()) return requested;
@@ -40,19 +40,19 @@ state::ChangeFilter make_change_filter(const identity::Caller& caller, const con
 
 contract::ConfigDiffSummary summarize_config_change(const RequestContext& ctx, const encryption::Keyring* keyring, std::uint64_t& remaining_bytes,
                                           const state::ChangedConfig& config) {
-  const bool is_hidden = config.secret && !try_reveal_metadata(ctx, ConfigAddress::from_parts(split_address(config.address)));
+  const bool is_hidden = config.secret && !try_reveal_metadata(ctx, ConfigAddress::from_parts(split_config_address(config.address)));
   auto summary = make_config_summary(config.address, config.old_release_number, config.new_release_number, is_hidden);
   summary.superseded = config.superseded;
   if (is_hidden || !config.before || !config.after) return summary;
   auto before = encryption::decrypt_release(keyring, config.before);
   auto after = encryption::decrypt_release(keyring, config.after);
   if (!before || !after) return summary;
-  strip_equal_release_sections(ctx, *before, *after);
+  strip_common_sections(ctx, *before, *after);
   const std::uint64_t cost = estimate_parse_cost((*before)->format, reveal_content(ctx, **before), remaining_bytes) +
                              estimate_parse_cost((*after)->format, reveal_content(ctx, **after), remaining_bytes);
   if (cost > remaining_bytes) return summary;
   remaining_bytes -= cost;
-  summarize_keys(ctx, **before, **after, config.secret, kMaxKeysPerChange, summary);
+  summarize_key_changes(ctx, **before, **after, config.secret, kMaxKeysPerChange, summary);
   return summary;
 }
 
@@ -63,8 +63,8 @@ contract::RecentChange describe_change(const RequestContext& ctx, const encrypti
                                .author = change.author,
                                .comment = change.comment,
                                .action = change.action,
-                               .emergency_reason = change.emergency,
-                               .change_request = change.change_request,
+                               .emergency_reason = change.emergency_reason,
+                               .change_request = change.change_request_number,
                                .gray_name = change.gray_name,
                                .scope_count = change.scopes.size(),
                                .config_count = change.config_count};
@@ -84,15 +84,15 @@ contract::RecentChange describe_change(const RequestContext& ctx, const encrypti
 }
 
 // The numbers of several configs cannot be added: one instance reads several.
-void add_instance_counts(const InstanceCounts& counts, contract::RecentChange& change) {
+void add_instance_counts(const CountInstancesResult& counts, contract::RecentChange& change) {
   const bool is_gray = !change.gray_percent.empty();
   for (const contract::ConfigDiffSummary& config : change.configs) {
     if (!is_gray && !config.right_release) continue;
     contract::ChangeAdoption found{.incomplete = counts.is_incomplete()};
-    for (const InstanceCount& count : std::ranges::equal_range(counts.items, config.name, {}, &InstanceCount::address)) {
-      found.total += count.states.total();
+    for (const ReleaseInstanceCounts& count : std::ranges::equal_range(counts.items, config.name, {}, &ReleaseInstanceCounts::address)) {
+      found.total += count.state_counts.total();
       if (is_gray ? count.gray_name == change.gray_name : count.gray_name.empty() && count.release_number == config.right_release)
-        found.states += count.states;
+        found.states += count.state_counts;
     }
     found.updated = found.states.total() - found.states.refused;
     if (found.total > (change.instances ? change.instances->total : 0)) change.instances = found;
@@ -115,12 +115,12 @@ contract::ConfigDiffSummary make_config_summary(std::string address, ReleaseNumb
   return summary;
 }
 
-void summarize_keys(const RequestContext& ctx, const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
+void summarize_key_changes(const RequestContext& ctx, const Release& before, const Release& after, bool is_secret, std::size_t max_keys,
                     contract::ConfigDiffSummary& out) {
   auto keys =
       compare_keys(before.format, reveal_content(ctx, before), after.format, reveal_content(ctx, after), is_secret);
   if (!keys) return;
-  out.kind = keys->empty() ? contract::DiffKind::text : contract::DiffKind::keys;
+  out.kind = keys->empty() ? contract::DiffKind::text_changed : contract::DiffKind::keys_changed;
   out.omitted_key_count = keys->size() - std::min(keys->size(), max_keys);
   for (KeyDiff& key : *keys | std::views::take(max_keys)) {
     const bool is_encrypted =
@@ -128,7 +128,7 @@ void summarize_keys(const RequestContext& ctx, const Release& before, const Rele
     key.key = escape_unprintable(key.key, kMaxSummaryTextBytes);
     key.item_name = encryption::has_encrypted_values(key.item_name) ? "" : escape_unprintable(key.item_name, kMaxSummaryTextBytes);
     for (std::optional<std::string>* value : {&key.left, &key.right}) {
-      if (*value && is_encrypted) *value = std::string(kMask);
+      if (*value && is_encrypted) *value = std::string(kSecretMask);
     }
     abbreviate_values(key.left, key.right, kMaxSummaryTextBytes);
     out.keys.push_back(std::move(key));
@@ -140,11 +140,11 @@ Task<Result<Page<contract::RecentChange>>> list_recent_changes(ServiceContext& s
   using Response = Page<contract::RecentChange>;
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_list, query.environment,
                               query.application));
-  if (query.page.limit <= PageRequest::kMaxItems) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
+  if (query.page.limit <= PageRequest::kMaxLimit) query.page.limit = std::min(query.page.limit, kMaxRecentChanges);
   std::set<Revision> ended_gray_revisions;  // no instance can have these
   const auto read = [&, keyring = services.keyring](const state::Queries& queries) -> Result<Response> {
     TRY(const auto found, queries.list_recent_changes(make_change_filter(*ctx.caller, query), query.page));
-    Response response{.items = {}, .next = found.next};
+    Response response{.items = {}, .next_cursor = found.next_cursor};
     std::uint64_t remaining_bytes = 4u << 20;  // of estimate_parse_cost(); the state knows only the sizes of the texts
     for (const state::RevisionSummary& change : found.items) {
       response.items.push_back(describe_change(ctx, keyring.get(), remaining_bytes, change));

@@ -24,13 +24,13 @@ Task<Result<std::vector<state::ConfigChange>>> load_revision_changes(ServiceCont
 
 }  // namespace
 
-Task<Result<std::vector<state::ConfigChange>>> read_revision(ServiceContext& services, const RequestContext& ctx, Revision revision) {
+Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services, const RequestContext& ctx, Revision revision) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::read, AuditAction::revision_read));
   CO_TRY(auto changes, co_await load_revision_changes(services, ctx, revision));
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
   const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(changes, [&](const auto& change) {
-    const ConfigAddress address = ConfigAddress::from_parts(split_address(change.release.address_text));
+    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(change.release.address_text));
     return !visible(address) || (anonymous && (change.release.secret || is_secret(services, address)));
   });
   if (changes.empty()) co_return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
@@ -41,7 +41,7 @@ Task<Result<std::vector<state::ConfigChange>>> read_revision(ServiceContext& ser
 
 Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,
                                                           contract::ReadRevisionRequest request) {
-  const auto changes = co_await read_revision(services, ctx, request.revision);
+  const auto changes = co_await list_revision_changes(services, ctx, request.revision);
   if (!changes && changes.error().code != Code::not_found) co_return fail(changes.error());
   contract::RevisionChanges response{.revision = request.revision, .changes = {}};
   CO_TRY(response.gray_contents, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
@@ -50,7 +50,7 @@ Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& servic
   const state::VisibilityFilter visible = make_visibility_filter(ctx, Permission::read);
   const bool anonymous = ctx.caller->kind == identity::Caller::Kind::anonymous;
   std::erase_if(response.gray_contents, [&](const GrayContentInfo& gray) {
-    const ConfigAddress address = ConfigAddress::from_parts(split_address(gray.address));
+    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(gray.address));
     return !visible(address) || (anonymous && is_secret(services, address));
   });
   if (!changes && response.gray_contents.empty()) co_return fail(changes.error());

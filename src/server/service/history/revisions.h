@@ -14,7 +14,7 @@
 namespace cc::service {
 
 // Returns only configs that the caller may read. not_found when the commit changed none, or its releases were deleted.
-Task<Result<std::vector<state::ConfigChange>>> read_revision(ServiceContext& services, const RequestContext& ctx, Revision revision);
+Task<Result<std::vector<state::ConfigChange>>> list_revision_changes(ServiceContext& services, const RequestContext& ctx, Revision revision);
 
 // The same with the contents that gray releases got in the commit. not_found if there is neither.
 Task<Result<contract::RevisionChanges>> describe_revision(ServiceContext& services, const RequestContext& ctx,

@@ -14,7 +14,7 @@ class Revisions : public testing::Test {
 
   Revision publish(const std::string& name, const std::string& content) {
     const auto change =
-        node.run(service::publish(node.context(), node.admin_context(), {.address = key(name), .content = content}));
+        node.run(service::publish(node.services(), node.admin_context(), {.address = key(name), .content = content}));
     EXPECT_TRUE(change);
     return change->revision;
   }
@@ -34,7 +34,7 @@ class Revisions : public testing::Test {
   }
   Result<PublishResult> roll_back(Revision revision, bool force = false) {
     return node.run(
-        roll_back_revision(node.context(), node.admin_context(), {.revision = revision, .comment = "", .force = force}));
+        roll_back_revision(node.services(), node.admin_context(), {.revision = revision, .comment = "", .force = force}));
   }
   std::string content(const std::string& name) {
     const ReleasePtr release = node.view().find(key(name).to_string());
@@ -56,7 +56,7 @@ TEST_F(Revisions, AreRolledBackCompletely) {
 
 TEST_F(Revisions, RestoreADeletedConfig) {
   publish("gone", "1");
-  const auto deleted = node.run(delete_config(node.context(), node.admin_context(), key("gone"), "", std::nullopt));
+  const auto deleted = node.run(delete_config(node.services(), node.admin_context(), key("gone"), "", std::nullopt));
   ASSERT_TRUE(roll_back(deleted->revision));
   EXPECT_EQ(content("gone"), "1");
 }

@@ -82,7 +82,7 @@ bool is_in_rollback_scope(const RollbackTarget& target, std::string_view address
 
 // With tombstones.
 std::vector<view::PackedReleasePtr> find_latest_release(const ServiceContext& services, const std::string& address) {
-  auto found = services.view.list(address, "", 1, view::TombstonePolicy::include);
+  auto found = services.view.list_by_prefix(address, "", 1, view::TombstonePolicy::include);
   std::erase_if(found, [&](const view::PackedReleasePtr& entry) { return entry->address() != address; });
   return found;
 }
@@ -101,7 +101,7 @@ bool ends_together(const GrayRelease& gray, const GrayRelease& other) {
 }
 
 bool has_config_permission(const identity::Caller& caller, Permission permission, std::string_view address) {
-  return caller.has_permission(permission, ConfigAddress::from_parts(split_address(address)));
+  return caller.has_permission(permission, ConfigAddress::from_parts(split_config_address(address)));
 }
 
 // A group that was started by hand needs the permission for all its configs. Any rollback ends a rollout.
@@ -138,7 +138,7 @@ Result<> plan_gray_releases(const identity::Caller& caller, const state::Queries
   return {};
 }
 
-Result<> add_rollback_item(const Limits& limits, RollbackItem item, std::uint64_t& bytes, RollbackPlan& plan) {
+Result<> add_rollback_item(const SizeLimits& limits, RollbackItem item, std::uint64_t& bytes, RollbackPlan& plan) {
   bytes += item.restored ? item.restored->content.size() : 0;
   if (bytes > limits.max_transfer_bytes) {
     return fail(errors::RollbackTooLarge{.limit = format_size(limits.max_transfer_bytes)},
@@ -157,16 +157,16 @@ Result<ReleasePtr> load_optional_release(const HistorySource& source, const Conf
 Result<> require_readable(ServiceContext& services, const RequestContext& ctx, Revision revision,
                           const std::vector<state::ConfigChange>& changes) {
   const auto is_readable = [&](const state::ConfigChange& change) {
-    const AddressParts scope = split_address(change.release.address_text);
+    const ConfigAddressParts scope = split_config_address(change.release.address_text);
     return ctx.caller->has_permission(Permission::read, scope.environment, scope.application);
   };
   if (changes.empty()) return fail(errors::RevisionWithoutVisibleChange{.revision = revision});
   const auto hidden = std::ranges::find_if_not(changes, is_readable);
   if (hidden == changes.end()) return {};
   const auto denial = authorize(services, ctx, Permission::publish, AuditAction::config_rollback,
-                                 ConfigAddress::from_parts(split_address(hidden->release.address_text)));
+                                 ConfigAddress::from_parts(split_config_address(hidden->release.address_text)));
   if (std::ranges::none_of(changes, is_readable))
-    TRYV(mask_denial(denial, errors::RevisionWithoutVisibleChange{.revision = revision}));
+    TRYV(mask_denial_as_not_found(denial, errors::RevisionWithoutVisibleChange{.revision = revision}));
   return fail(errors::RevisionHasHiddenConfigs{.revision = revision});
 }
 
@@ -199,9 +199,9 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
   CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) -> Result<> {
     TRY(changes, queries.list_revision_changes(target.revision));
     TRY(const std::uint64_t release_count, queries.count_revision_releases(target.revision, prefix));
-    const AddressParts scope = split_address(prefix);
+    const ConfigAddressParts scope = split_config_address(prefix);
     std::erase_if(changes, [&](const state::ConfigChange& change) {
-      const AddressParts parts = split_address(change.release.address_text);
+      const ConfigAddressParts parts = split_config_address(change.release.address_text);
       return (!scope.environment.empty() && parts.environment != scope.environment) ||
              (!scope.application.empty() && parts.application != scope.application);
     });
@@ -254,12 +254,12 @@ Task<Result<RollbackPlan>> plan_revision_rollback(ServiceContext& services, cons
 // With tombstones.
 std::vector<view::PackedReleasePtr> list_latest_releases(const ServiceContext& services, const RollbackTarget& target) {
   if (targets_single_config(target)) return find_latest_release(services, target.scope);
-  return services.view.list(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
+  return services.view.list_by_prefix(rollback_prefix(target), "", std::numeric_limits<std::size_t>::max(),
                            view::TombstonePolicy::include);
 }
 
 // Takes the configs back to `moment`, or to `release_number` unless that is 0.
-Result<> plan_configs(const RequestContext& ctx, const Limits& limits, const HistorySource& source,
+Result<> plan_configs(const RequestContext& ctx, const SizeLimits& limits, const HistorySource& source,
                       const std::vector<view::PackedReleasePtr>& latest, const contract::PointInTime& moment, ReleaseNumber release_number,
                       RollbackPlan& plan) {
   std::uint64_t bytes = 0;
@@ -289,14 +289,14 @@ Result<> plan_configs(const RequestContext& ctx, const Limits& limits, const His
 // Adds the configs of a cluster that have this name, in any format that is merged with it.
 void add_same_name_configs(const ServiceContext& services, const identity::Caller& caller, const std::string& cluster,
                    std::string_view name, std::vector<std::string>& addresses) {
-  const auto stem = source_stem(name);
-  const auto found = services.view.list(cluster + '/' + std::string(stem.value_or(name)), "",
+  const auto stem = config_name_stem(name);
+  const auto found = services.view.list_by_prefix(cluster + '/' + std::string(stem.value_or(name)), "",
                                        std::numeric_limits<std::size_t>::max(), view::TombstonePolicy::include);
   for (const view::PackedReleasePtr& entry : found) {
-    const std::string_view other = split_address(entry->address()).name;
+    const std::string_view other = split_config_address(entry->address()).name;
     const bool is_visible = has_config_permission(caller, Permission::read, entry->address()) &&
                             !(entry->secret() && caller.kind == identity::Caller::Kind::anonymous);
-    if (is_visible && (other == name || (stem && source_stem(other) == stem))) addresses.emplace_back(entry->address());
+    if (is_visible && (other == name || (stem && config_name_stem(other) == stem))) addresses.emplace_back(entry->address());
   }
 }
 
@@ -305,7 +305,7 @@ void add_same_name_configs(const ServiceContext& services, const identity::Calle
 std::vector<std::string> inherited_scopes(const ServiceContext& services, const identity::Caller& caller,
                                           const RollbackTarget& target) {
   const std::string prefix = rollback_prefix(target);
-  const AddressParts scope = split_address(prefix);
+  const ConfigAddressParts scope = split_config_address(prefix);
   if (scope.application.empty()) return {};
   const std::string environment = std::string(scope.environment) + '/';
   const std::string& shared = services.user_directory->policy().shared_application;
@@ -328,7 +328,7 @@ std::vector<std::string> inherited_scopes(const ServiceContext& services, const 
 // Whether a mapping with this target leads clients to one of the configs.
 bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<view::PackedReleasePtr>& configs) {
   return std::ranges::any_of(configs, [&](const view::PackedReleasePtr& config) {
-    const AddressParts parts = split_address(config->address());
+    const ConfigAddressParts parts = split_config_address(config->address());
     switch (kind) {
       case MappingKind::nacos_namespace:
         return target == parts.environment;
@@ -337,7 +337,7 @@ bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<vi
       case MappingKind::nacos_data_id:
         return target == parts.name;
       case MappingKind::spring_label:
-        return target == parts.cluster || (is_default_branch(target) && parts.cluster == "default");
+        return target == parts.cluster || (is_default_git_branch(target) && parts.cluster == "default");
       case MappingKind::consul_datacenter:
         break;
     }
@@ -347,10 +347,10 @@ bool maps_to_any(MappingKind kind, std::string_view target, const std::vector<vi
 
 // Whether a mapping for a part of a group, if it is one, is about one of the configs.
 bool partial_mapping_matches(const NameMappings& current, const Mapping& mapping, const std::vector<view::PackedReleasePtr>& configs) {
-  const auto part = parse_group_pattern(mapping.kind, mapping.name);
+  const auto part = parse_nacos_group_pattern(mapping.kind, mapping.name);
   return part && std::ranges::any_of(configs, [&](const view::PackedReleasePtr& config) {
-           const AddressParts parts = split_address(config->address());
-           return matches_wildcards(part->pattern, parts.name) && current.can_resolve_to(part->group, parts.application);
+           const ConfigAddressParts parts = split_config_address(config->address());
+           return matches_wildcards(part->pattern, parts.name) && current.can_group_resolve_to(part->group, parts.application);
          });
 }
 
@@ -359,15 +359,15 @@ Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySour
                                const std::vector<view::PackedReleasePtr>& configs, const contract::PointInTime& moment,
                                RollbackPlan& plan) {
   TRY(const auto changes, source.local_queries().list_mapping_changes());
-  const AddressParts scope = split_address(configs.front()->address());
+  const ConfigAddressParts scope = split_config_address(configs.front()->address());
   std::set<std::pair<MappingKind, std::string>> seen;
   for (const state::MappingChange& change : changes) {
     if (source.deadline().is_expired()) return fail(errors::CompareTimeout{});
-    const auto& [kind, name, target] = change.before;
-    if (is_committed_as_of(change.revision, change.time, moment) || !seen.emplace(kind, name).second) continue;
+    const auto& [kind, name, target] = change.previous_mapping;
+    if (is_committed_as_of(change.revision, change.changed_at, moment) || !seen.emplace(kind, name).second) continue;
     const std::string before = target.empty() ? name : target, after = current.resolve(kind, name);
     if (before == after || !(maps_to_any(kind, before, configs) || maps_to_any(kind, after, configs) ||
-                             partial_mapping_matches(current, change.before, configs)))
+                             partial_mapping_matches(current, change.previous_mapping, configs)))
       continue;
     if (target.empty()) {
       plan.warnings.push_back(errors::RollbackLeavesNewMapping{.kind = to_string(kind), .name = name});
@@ -377,7 +377,7 @@ Result<> warn_changed_mappings(const identity::Caller& caller, const HistorySour
         caller.has_permission(Permission::read, kind == MappingKind::nacos_namespace ? target : scope.environment,
                    kind == MappingKind::nacos_group ? target : scope.application);
     plan.warnings.push_back(errors::RollbackLeavesChangedMapping{
-        .kind = to_string(kind), .name = name, .target = is_visible ? std::string_view(target) : kMask});
+        .kind = to_string(kind), .name = name, .target = is_visible ? std::string_view(target) : kSecretMask});
   }
   return {};
 }
@@ -450,7 +450,7 @@ Task<Result<RollbackPlan>> plan_rollback(ServiceContext& services, const Request
   } else {
     CO_TRYV(validate_scope_path(target.scope, services.limits));
     const std::string prefix = rollback_prefix(target);
-    const AddressParts scope = split_address(prefix);
+    const ConfigAddressParts scope = split_config_address(prefix);
     CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_rollback, target.scope, scope.environment,
                       scope.application));
   }
@@ -475,14 +475,14 @@ Result<log::PublishConfigs::Item> encode_rollback_item(const RequestContext& ctx
     return entry;
   }
   const Release& release = *item.restored;
-  copy_type_fields(release, entry);
+  copy_format_metadata(release, entry);
   if (item.keeps_release()) {
     entry.set_same_content_revision(item.current->revision);
   } else {
     TRYV(check_rollback_schemas(ctx, policy, release, deadline));
   }
   const std::string& content = read_for_validation(ctx, release, policy);
-  set_command_content(keyring, address, policy.secret, content,
+  set_command_content(keyring, address, policy.is_secret, content,
               {.md5 = release.md5, .sha256 = release.sha256, .schema_revision = policy.schema_revision()}, entry);
   // A config that has become secret stays secret.
   if (release.secret) entry.set_secret(true);
@@ -563,7 +563,7 @@ Result<> summarize_plan(const RequestContext& ctx, const RollbackPlan& plan, con
       if (bytes <= limit) {
         remaining_bytes -= bytes;
         if (is_listed)
-          summarize_keys(ctx, *undone, *item.restored, item.is_secret() || undone->secret, kMaxPreviewKeys,
+          summarize_key_changes(ctx, *undone, *item.restored, item.is_secret() || undone->secret, kMaxPreviewKeys,
                          summary);
         if (!item.keeps_release())
           std::ranges::move(find_old_password_warnings(ctx, current, *item.restored),
@@ -613,12 +613,12 @@ Result<> warn_deleted_applications(const state::Queries& queries, RollbackPlan& 
 
 Result<std::vector<ChangeRequest>> scheduled_requests(const state::Queries& queries, const state::VisibilityFilter& visible) {
   std::vector<ChangeRequest> scheduled;
-  PageRequest page{.limit = PageRequest::kMaxItems, .cursor = {}};
+  PageRequest page{.limit = PageRequest::kMaxLimit, .cursor = {}};
   do {
     TRY(auto found, queries.list_change_requests({}, page, visible));
     std::ranges::copy_if(found.items, std::back_inserter(scheduled),
                          [](const ChangeRequest& entry) { return entry.publish_at.has_value(); });
-    page.cursor = std::move(found.next);
+    page.cursor = std::move(found.next_cursor);
   } while (!page.cursor.empty());
   return scheduled;
 }
@@ -654,7 +654,7 @@ void warn_scheduled_requests(const ServiceContext& services, const RequestContex
       preview.unreverted_changes.push_back(errors::RollbackLeavesRequest{.number = request.number});
     } else if (std::ranges::any_of(request.configs, is_affected) && std::ranges::all_of(request.configs, keeps_base)) {
       preview.unreverted_changes.push_back(
-          errors::RollbackLeavesSchedule{.number = request.number, .time = format_time(request.publish_at.value_or(Timestamp{}))});
+          errors::RollbackLeavesSchedule{.number = request.number, .time = format_timestamp(request.publish_at.value_or(Timestamp{}))});
     }
   }
 }
@@ -703,12 +703,12 @@ Task<Result<contract::RollbackPreview>> preview_rollback(ServiceContext& service
 
 Task<Result<PublishResult>> roll_back_configs(ServiceContext& services, const RequestContext& ctx, contract::RollbackRequest request) {
   const std::string prefix = rollback_prefix(request.target);
-  const AddressParts scope = split_address(prefix);
+  const ConfigAddressParts scope = split_config_address(prefix);
   CO_TRYV(authorize_anywhere(services, ctx, Permission::publish, AuditAction::config_rollback, scope.environment,
                               scope.application));
-  CO_TRYV(validate_text(services.limits, request.comment, "comment"));
+  CO_TRYV(validate_text_field(services.limits, request.comment, "comment"));
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     CO_TRY(const RollbackPlan plan, co_await plan_rollback(services, ctx, request.target, request.preview_revision));
     outcome = co_await propose_rollback(services, ctx, request, plan);

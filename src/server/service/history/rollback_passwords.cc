@@ -53,7 +53,7 @@ struct OldPassword {
   };
   Kind kind;
   LocatedValue old;
-  // Of the first two kinds: the value with the current password. In a text, what replaces TextValue::raw.
+  // Of the first two kinds: the value with the current password. In a text, what replaces TextValue::raw_value.
   std::string replacement{};
 };
 using OldPasswords = std::vector<OldPassword>;
@@ -93,7 +93,7 @@ std::string replace_parts(std::string_view text, std::vector<std::pair<std::stri
 std::string substitute_passwords(std::string_view target, const OldPasswords& passwords) {
   std::vector<std::pair<std::string_view, std::string>> parts;
   for (const OldPassword& entry : passwords) {
-    if (entry.kind != OldPassword::Kind::added) parts.emplace_back(entry.old.text->raw, entry.replacement);
+    if (entry.kind != OldPassword::Kind::added) parts.emplace_back(entry.old.text->raw_value, entry.replacement);
   }
   return replace_parts(target, std::move(parts));
 }
@@ -106,15 +106,15 @@ std::vector<LocatedValue> locate_values(const FlatDocuments& documents) {
   std::vector<LocatedValue> values;
   for (std::size_t i = 0; i < documents.size(); ++i) {
     const ValuesByKey by_key = index_by_key(documents[i].keys);
-    for (const FlatKey& entry : documents[i].keys)
+    for (const FlatKeyValue& entry : documents[i].keys)
       values.push_back(
-          {.name = classification_key(by_key, entry.key), .value = entry.value, .document = i, .key = entry.key});
+          {.name = resolve_classification_key(by_key, entry.key), .value = entry.value, .document = i, .key = entry.key});
   }
   return values;
 }
 
 std::vector<LocatedValue> locate_values(PasswordSide side) {
-  if (can_flatten(side.format)) return locate_values(flatten(side.format, side.content).value_or(FlatDocuments()));
+  if (can_flatten(side.format)) return locate_values(flatten_config(side.format, side.content).value_or(FlatDocuments()));
   std::vector<LocatedValue> values;
   for (const TextValue& entry : extract_text_values(side.format, side.content)) {
     if (entry.name != kUnnamedLineKey || has_password("", entry.value))
@@ -129,8 +129,8 @@ class PasswordSearch {
   // `is_embedded`: both are values of other contents.
   PasswordSearch(PasswordSide latest, PasswordSide target, bool is_embedded = false) : is_embedded_(is_embedded) {
     if (can_flatten(latest.format) && can_flatten(target.format)) {
-      pair_by_key(flatten(latest.format, latest.content).value_or(FlatDocuments()),
-                  flatten(target.format, target.content).value_or(FlatDocuments()));
+      pair_by_key(flatten_config(latest.format, latest.content).value_or(FlatDocuments()),
+                  flatten_config(target.format, target.content).value_or(FlatDocuments()));
     } else {
       pair_by_name(locate_values(latest), locate_values(target));
     }
@@ -146,11 +146,11 @@ class PasswordSearch {
     std::vector<ValuesByKey> current;
     for (const FlatDocument& document : latest) {
       current.push_back(index_by_key(document.keys));
-      for (const FlatKey& entry : document.keys)
+      for (const FlatKeyValue& entry : document.keys)
         current_.insert(entry.value);
     }
     for (const LocatedValue& old : locate_values(target)) {
-      if (const FlatKey* const other = pairing.counterpart_value(KeyMatching::after, old.document, old.key)) {
+      if (const FlatKeyValue* const other = pairing.counterpart_value(KeyMatching::after, old.document, old.key)) {
         add_pair(other->value, old);
         continue;
       }
@@ -224,8 +224,8 @@ class PasswordSearch {
     if (replacement == old.value) return;
     // A whole value keeps its quotes.
     if (old.text)
-      replacement = text && replacement == current ? std::string(text->raw)
-                                     : replace_parts(old.text->raw, {{old.text->value, replacement}});
+      replacement = text && replacement == current ? std::string(text->raw_value)
+                                     : replace_parts(old.text->raw_value, {{old.text->value, replacement}});
     const bool exposes_plaintext =
         is_encrypted_value(current) && !is_encrypted_value(old.value) && has_password(old.name, old.value);
     found.push_back(
@@ -239,8 +239,8 @@ class PasswordSearch {
 std::string password_label(const LocatedValue& value, std::string_view content) {
   // What looks like a name can be a part of the password.
   if (value.text && (value.text->name == kUnnamedLineKey || is_plaintext_secret("", value.text->name)))
-    return fmt::format("line {}", std::count(content.begin(), value.text->raw.begin(), '\n') + 1);
-  return escape_unprintable(value.name, kMaxPasswordKey) + document_suffix(value.document);
+    return fmt::format("line {}", std::count(content.begin(), value.text->raw_value.begin(), '\n') + 1);
+  return escape_unprintable(value.name, kMaxPasswordKey) + format_document_suffix(value.document);
 }
 
 bool is_changed_credential_file(const std::string& name, std::string_view latest, std::string_view target) {
@@ -300,20 +300,20 @@ Result<ReleasePtr> keep_current_passwords(const RequestContext& ctx, const Relea
   if (passwords.size() > kMaxKeptPasswords || has_kind(passwords, OldPassword::Kind::ambiguous)) return reject();
   std::string content = earlier;
   if (can_flatten(target->format)) {
-    const AliasedKeys repeated = find_aliased_keys(target->format, content);
+    const AliasTargetMap repeated = find_aliased_keys(target->format, content);
     for (const OldPassword& entry : passwords) {
       if (deadline.is_expired()) return fail(errors::CompareTimeout{});
       if (repeated.contains({entry.old.document, entry.old.key})) continue;  // it follows its anchor
-      auto changed = set_key_multiline(target->format, content, entry.old.document, entry.old.key, entry.replacement);
+      auto changed = set_document_value_multiline(target->format, content, entry.old.document, entry.old.key, entry.replacement);
       if (!changed) return reject();
       content = *std::move(changed);
     }
   } else {
     content = substitute_passwords(earlier, passwords);
   }
-  if (!check_format(target->format, content) || !find_replaced(content).empty()) return reject();
+  if (!validate_syntax(target->format, content) || !find_replaced(content).empty()) return reject();
   auto result = std::make_shared<Release>(*target);
-  result->size = content.size();
+  result->size_bytes = content.size();
   result->md5 = md5_hex(content);
   result->sha256 = sha256_hex(content);
   result->content = std::move(content);

@@ -20,7 +20,7 @@ class InstanceRecordDecoder {
     for (const peer::InstancesResponse::Content& item : in.contents()) {
       contents_.push_back(std::make_shared<const DeliveredContent>(DeliveredContent{.release_number = item.release_number(),
                                                                           .revision = item.revision(),
-                                                                          .id = item.id(),
+                                                                          .content_id = item.id(),
                                                                           .gray_name = item.gray_name(),
                                                                           .is_secret = item.is_secret()}));
     }
@@ -69,11 +69,11 @@ class InstanceRecordDecoder {
     for (int i = 0; i + 2 < in.active_periods_size() && out.active_periods.size() < InstanceRecord::kMaxPeriods; i += 3)
       out.active_periods.push_back(
           {.start = time(in.active_periods(i)), .end = time(in.active_periods(i + 1)), .aborted = in.active_periods(i + 2) != 0});
-    for (int i = 0; i < in.cold_reads_size() && out.cold_reads.size() < InstanceRecord::kMaxColdReads; ++i)
-      out.cold_reads.push_back(time(in.cold_reads(i)));
-    out.open_waits = in.open_waits();
-    out.detail = static_cast<InstanceRecord::DetailLevel>(in.detail());
-    out.has_name = in.has_name();
+    for (int i = 0; i < in.cold_reads_size() && out.cold_read_times.size() < InstanceRecord::kMaxColdReads; ++i)
+      out.cold_read_times.push_back(time(in.cold_reads(i)));
+    out.open_wait_count = in.open_waits();
+    out.detail_level = static_cast<InstanceRecord::DetailLevel>(in.detail());
+    out.has_explicit_name = in.has_name();
     out.has_read = in.has_read();
     out.is_proxy = in.is_proxy();
     out.backs_off_after_abort = in.backs_off_after_abort();
@@ -82,14 +82,14 @@ class InstanceRecordDecoder {
 
  private:
   bool decode_reports(const peer::InstancesResponse::Reports& in, InstanceRecord& out) const {
-    const auto last = static_cast<ReportedState>(in.last_state());
-    if (!content(in.content()) || last < ReportedState::applying || last > ReportedState::refused) return false;
+    const auto last = static_cast<ReportedApplyState>(in.last_state());
+    if (!content(in.content()) || last < ReportedApplyState::applying || last > ReportedApplyState::refused) return false;
     out.reports = std::make_shared<const InstanceReports>(InstanceReports{.last_state = last,
                                                                           .reported_at = time(in.reported_at()),
                                                                           .has_revision = in.has_revision(),
-                                                                          .content = content(in.content()),
-                                                                          .applied = content(in.applied()),
-                                                                          .refused = content(in.refused()),
+                                                                          .reported_content = content(in.content()),
+                                                                          .applied_content = content(in.applied()),
+                                                                          .refused_content = content(in.refused()),
                                                                           .refusal_reason = in.reason(),
                                                                           .refused_at = time(in.refused_at())});
     return true;
@@ -123,10 +123,10 @@ std::uint32_t InstanceRecordEncoder::intern(const DeliveredContentPtr& content) 
   peer::InstancesResponse::Content& out = *out_.add_contents();
   out.set_release_number(content->release_number);
   out.set_revision(content->revision);
-  out.set_id(content->id);
+  out.set_id(content->content_id);
   out.set_gray_name(content->gray_name);
   out.set_is_secret(content->is_secret);
-  bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+  encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.contents_size());
 }
 
@@ -147,7 +147,7 @@ std::uint32_t InstanceRecordEncoder::intern(const std::shared_ptr<const ClientTr
   out.set_label(traits->requested_names.label);
   out.set_applications(traits->requested_names.applications);
   out.set_datacenter(traits->requested_names.datacenter);
-  bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+  encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
   return number = static_cast<std::uint32_t>(out_.traits_size());
 }
 
@@ -156,18 +156,18 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
   WireRecord& out = *out_.add_records();
   const std::string_view owner = record.owner();
   const std::string_view start = std::string_view(record.record_key).substr(0, record.record_key.size() - owner.size() - 1);
-  const auto shared_prefix = static_cast<std::size_t>(std::ranges::mismatch(previous_, start).in1 - previous_.begin());
+  const auto shared_prefix = static_cast<std::size_t>(std::ranges::mismatch(previous_key_, start).in1 - previous_key_.begin());
   out.set_shared_prefix_bytes(static_cast<std::uint32_t>(shared_prefix));
   out.set_key_suffix(std::string(start.substr(shared_prefix)));
-  previous_ = start;
+  previous_key_ = start;
   if (owner != previous_owner_) out.set_owner(previous_owner_ = owner);
   out.set_traits(intern(record.traits));
-  if (!is_brief_) {
+  if (!omit_details_) {
     out.set_sees_own(record.identity.visibility == InstanceIdentity::GrayVisibility::matching);
     out.set_ring_position(record.identity.ring_position);
     out.mutable_ip()->assign(record.identity.ip.begin(), record.identity.ip.end());
     out.mutable_labels()->Add(record.identity.labels.begin(), record.identity.labels.end());
-    out.set_has_name(record.has_name);
+    out.set_has_name(record.has_explicit_name);
     out.set_first_seen_revision(record.first_seen_revision);
     out.set_first_seen_at(age(record.first_seen_at));
   }
@@ -185,10 +185,10 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
     out.add_active_periods(age(period.end));
     out.add_active_periods(period.aborted ? 1 : 0);
   }
-  for (const Timestamp read : record.cold_reads)
+  for (const Timestamp read : record.cold_read_times)
     out.add_cold_reads(age(read));
-  out.set_open_waits(record.open_waits);
-  out.set_detail(static_cast<std::uint32_t>(record.detail));
+  out.set_open_waits(record.open_wait_count);
+  out.set_detail(static_cast<std::uint32_t>(record.detail_level));
   out.set_has_read(record.has_read);
   out.set_is_proxy(record.is_proxy);
   out.set_backs_off_after_abort(record.backs_off_after_abort);
@@ -197,13 +197,13 @@ void InstanceRecordEncoder::add(const InstanceRecord& record) {
     reports.set_last_state(static_cast<std::uint32_t>(record.reports->last_state));
     reports.set_reported_at(age(record.reports->reported_at));
     reports.set_has_revision(record.reports->has_revision);
-    reports.set_content(intern(record.reports->content));
-    reports.set_applied(intern(record.reports->applied));
-    reports.set_refused(intern(record.reports->refused));
+    reports.set_content(intern(record.reports->reported_content));
+    reports.set_applied(intern(record.reports->applied_content));
+    reports.set_refused(intern(record.reports->refused_content));
     reports.set_reason(record.reports->refusal_reason);
     reports.set_refused_at(age(record.reports->refused_at));
   }
-  bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
+  encoded_bytes_ += kMessageHeaderBytes + out.ByteSizeLong();
 }
 
 std::optional<std::vector<InstanceRecord>> decode_instance_records(const peer::InstancesResponse& in, Timestamp now) {

@@ -24,11 +24,11 @@ Timestamp decode_age(std::uint64_t age, Timestamp now);
 
 class InstanceRecordEncoder {
  public:
-  // `is_brief`: it leaves out what neither content nor state depend on.
-  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool is_brief) : out_(out), now_(now), is_brief_(is_brief) {}
+  // `omit_details`: it leaves out what neither content nor state depend on.
+  InstanceRecordEncoder(peer::InstancesResponse& out, Timestamp now, bool omit_details) : out_(out), now_(now), omit_details_(omit_details) {}
 
   void add(const InstanceRecord& record);
-  std::size_t encoded_bytes() const { return bytes_; }  // of all that it has added, or a little more
+  std::size_t encoded_bytes() const { return encoded_bytes_; }  // of all that it has added, or a little more
 
  private:
   std::uint32_t intern(const DeliveredContentPtr& content);
@@ -36,9 +36,9 @@ class InstanceRecordEncoder {
 
   peer::InstancesResponse& out_;
   const Timestamp now_;
-  const bool is_brief_;
-  std::size_t bytes_ = 0;
-  std::string previous_, previous_owner_;                         // the position without its owner, and that
+  const bool omit_details_;
+  std::size_t encoded_bytes_ = 0;
+  std::string previous_key_, previous_owner_;                         // the position without its owner, and that
   std::map<std::shared_ptr<const void>, std::uint32_t> interned_ids_;  // of the shared parts that were added
 };
 

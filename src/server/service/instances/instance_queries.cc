@@ -29,7 +29,7 @@ class InstanceScanner {
   struct Query {
     std::vector<std::string> prefixes;  // of the positions; sorted
     std::string after{};
-    Scopes scopes{{"", ""}};
+    ScopeSet scopes{{"", ""}};
     std::size_t batch_size = 0;  // records of a node in one round; 0: as many as fit
     bool is_brief = false;   // only contents and states are needed
   };
@@ -40,12 +40,12 @@ class InstanceScanner {
   void run(const Query& query, const std::function<bool(MergedInstance&)>& visitor) {
     fetch(query, [&](const std::vector<Group>& groups) {
       const std::map<std::string, Group> linked = fetch_linked(groups);
-      const MergeContext scope{
-          .now = clock_.wall_time(), .is_incomplete = coverage().is_incomplete(), .last_node_start = last_start_};
+      const InstanceMergeContext scope{
+          .now = clock_.wall_time(), .is_incomplete = coverage().is_incomplete(), .last_node_started_at = last_start_};
       for (const Group& group : groups) {
         const auto link = linked.empty() ? linked.end() : linked.find(linked_record_key(group));
         auto instance =
-            merge_records(group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
+            merge_instance_records(group, link != linked.end() ? link->second : std::span<const InstanceRecord>(), scope);
         if (!instance) continue;
         std::tie(instance->node, instance->site) = nodes_[instance->node_index];
         if (!visitor(*instance)) return false;
@@ -96,7 +96,7 @@ class InstanceScanner {
 
   // False if the answer is invalid.
   bool receive(const FanOut::Response& response, Cursor& cursor) {
-    const auto parsed = consensus::parse_as<peer::InstancesResponse>(response.payload);
+    const auto parsed = consensus::parse_proto<peer::InstancesResponse>(response.payload);
     if (!parsed || (!parsed->next_cursor().empty() && parsed->next_cursor() <= cursor.after)) return false;
     // The answer was made between question and receipt. If its clock agrees, the times of all nodes compare exactly.
     const Timestamp created_at =
@@ -194,7 +194,7 @@ template <class Held>
 void follow_promotion(const ServiceContext& services, const std::string& address, Revision content, Held& held) {
   if (held.gray_name.empty()) return;
   const view::PackedRelease* const published = services.view.find_packed(address);
-  if (published == nullptr || published->gray() == nullptr || !published->gray()->is_published_now(held.gray_name, content))
+  if (published == nullptr || published->gray_releases() == nullptr || !published->gray_releases()->is_published_now(held.gray_name, content))
     return;
   held.release_number = published->number();
   held.gray_name.clear();
@@ -203,19 +203,19 @@ void follow_promotion(const ServiceContext& services, const std::string& address
 // A reason can quote the content. If that is not known, it may be any.
 bool can_see_reason(const ServiceContext& services, const RequestContext& ctx, const std::string& address, const DeliveredContent& refused) {
   const identity::Caller& caller = *ctx.caller;
-  if (caller.kind == identity::Caller::Kind::anonymous && (refused.id == 0 || refused.is_secret)) return false;
-  const ConfigAddress config = ConfigAddress::from_parts(split_address(address));
-  if ((refused.id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config)) return false;
-  if (refused.is_secret || is_secret(services, config)) return try_reveal(ctx, address, refused.release_number);
-  return refused.id != 0 || can_reveal(caller, config);
+  if (caller.kind == identity::Caller::Kind::anonymous && (refused.content_id == 0 || refused.is_secret)) return false;
+  const ConfigAddress config = ConfigAddress::from_parts(split_config_address(address));
+  if ((refused.content_id == 0 || !refused.gray_name.empty()) && !caller.has_permission(Permission::read_draft, config)) return false;
+  if (refused.is_secret || is_secret(services, config)) return try_reveal_secret(ctx, address, refused.release_number);
+  return refused.content_id != 0 || can_reveal(caller, config);
 }
 
 void prepare_for_caller(const ServiceContext& services, const RequestContext& ctx, MergedInstance& instance) {
-  follow_promotion(services, instance.address, instance.content_id, instance);
-  follow_promotion(services, instance.address, instance.running_content.id, instance.running_content);
+  follow_promotion(services, instance.config_address, instance.content_id, instance);
+  follow_promotion(services, instance.config_address, instance.running_content.content_id, instance.running_content);
   if (!instance.refusal) return;
-  follow_promotion(services, instance.address, instance.refusal->content.id, instance.refusal->content);
-  if (!instance.refusal->reason.empty() && !can_see_reason(services, ctx, instance.address, instance.refusal->content))
+  follow_promotion(services, instance.config_address, instance.refusal->content.content_id, instance.refusal->content);
+  if (!instance.refusal->reason.empty() && !can_see_reason(services, ctx, instance.config_address, instance.refusal->content))
     instance.refusal->reason.clear();
 }
 
@@ -226,15 +226,15 @@ struct RawInstanceCounts {
   InstanceCoverage coverage{};
 };
 
-InstanceCounts aggregate_counts(const ServiceContext& services, RawInstanceCounts raw) {
-  std::map<std::tuple<std::string, ReleaseNumber, std::string>, InstanceCount> totals;
+CountInstancesResult aggregate_counts(const ServiceContext& services, RawInstanceCounts raw) {
+  std::map<std::tuple<std::string, ReleaseNumber, std::string>, ReleaseInstanceCounts> totals;
   for (const auto& [held, states] : raw.by_content) {
     const auto& [address, version, gray_name, content] = held;
-    InstanceCount count{.address = address, .release_number = version, .gray_name = gray_name};
+    ReleaseInstanceCounts count{.address = address, .release_number = version, .gray_name = gray_name};
     follow_promotion(services, address, content, count);
-    totals.try_emplace({address, count.release_number, count.gray_name}, count).first->second.states += states;
+    totals.try_emplace({address, count.release_number, count.gray_name}, count).first->second.state_counts += states;
   }
-  InstanceCounts out{std::move(raw.coverage)};
+  CountInstancesResult out{std::move(raw.coverage)};
   out.by_application = std::move(raw.by_application);
   for (auto& [held, sum] : totals)
     out.items.push_back(std::move(sum));
@@ -279,22 +279,22 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
   co_return listing;
 }
 
-Task<Result<InstanceCounts>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses) {
+Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses) {
   std::set<std::string> prefixes;
   for (const std::string& address : addresses) {
-    const AddressParts parts = split_address(address);
+    const ConfigAddressParts parts = split_config_address(address);
     if (!address.starts_with(kAnyDirectory) && !address.contains('\n') &&
         ctx.caller->has_permission(Permission::read, parts.environment, parts.application))
       prefixes.insert(address + '\n');
   }
-  if (prefixes.empty()) co_return InstanceCounts{};
+  if (prefixes.empty()) co_return CountInstancesResult{};
   const auto query_nodes = [&](const Deadline& deadline) -> Result<RawInstanceCounts> {
     RawInstanceCounts counts;
     FanOut fan_out(services, deadline);
     InstanceScanner instances(fan_out, services.clock);
     instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true}, [&](MergedInstance& instance) {
       if (instance.was_replaced) return true;
-      counts.by_content[{std::move(instance.address), instance.release_number, std::move(instance.gray_name), instance.content_id}].add(instance.state);
+      counts.by_content[{std::move(instance.config_address), instance.release_number, std::move(instance.gray_name), instance.content_id}].add(instance.state);
       counts.by_application[instance.identity.application].add(instance.state);
       return true;
     });
@@ -318,7 +318,7 @@ Task<std::set<std::string>> find_configs_without_instances(ServiceContext& servi
       FanOut fan_out(services, deadline);
       InstanceScanner instances(fan_out, services.clock);
       instances.run({.prefixes = std::vector(prefixes.begin(), prefixes.end()), .is_brief = true}, [&](MergedInstance& instance) {
-        part.erase(instance.address);
+        part.erase(instance.config_address);
         return !part.empty();
       });
       return !instances.coverage().is_incomplete();
@@ -358,7 +358,7 @@ std::vector<std::string> query_changed_configs(const FanOutSources& sources) {
          request.mutable_changed_configs()->set_max_bytes(static_cast<std::uint32_t>(max_bytes));
          return request;
        })) {
-    if (const auto parsed = consensus::parse_as<peer::ChangedConfigsResponse>(response.payload))
+    if (const auto parsed = consensus::parse_proto<peer::ChangedConfigsResponse>(response.payload))
       addresses.insert(parsed->addresses().begin(), parsed->addresses().end());
   }
   return {addresses.begin(), addresses.end()};
@@ -368,7 +368,7 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
                                    const std::vector<std::string>& peer_environments) {
   if (sources.instances == nullptr) return {};
   const std::size_t max_bytes = std::min<std::size_t>(request.max_bytes(), consensus::PeerQuery::kMaxBytes);
-  Scopes scopes;
+  ScopeSet scopes;
   for (const peer::InstancesQuery::Scope& scope : request.scopes())
     scopes.emplace(scope.environment(), scope.application());
 
@@ -381,10 +381,10 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
   // The node that asks checks can_see_reason() for its caller, but an observer is not trusted with that.
   const auto withholds_reason = [&](const InstanceRecord& record) {
     if (!record.reports || record.reports->refusal_reason.empty()) return false;
-    const DeliveredContentPtr& refused = record.reports->refused;
-    if (refused && refused->id != 0 && !refused->is_secret) return false;
+    const DeliveredContentPtr& refused = record.reports->refused_content;
+    if (refused && refused->content_id != 0 && !refused->is_secret) return false;
     return std::ranges::none_of(peer_environments, [&](std::string_view environment) {
-      return environment == encryption::kAllEnvironments || environment == split_address(record.address()).environment;
+      return environment == encryption::kAllEnvironments || environment == split_config_address(record.address()).environment;
     });
   };
   const auto add = [&](const InstanceRecord& record) {
@@ -394,7 +394,7 @@ std::string handle_instances_request(const FanOutSources& sources, const peer::I
            encoder.encoded_bytes() + 2 * kCursorReserveBytes < max_bytes;  // also room for a further record
   };
   for (const std::string& start : request.prefixes()) {
-    out.set_next_cursor(sources.instances->visit(start, request.after(), scopes, now, add));
+    out.set_next_cursor(sources.instances->visit_records(start, request.after(), scopes, now, add));
     if (!out.next_cursor().empty()) break;
   }
   return out.SerializeAsString();
@@ -405,7 +405,7 @@ std::string handle_changed_configs_request(const FanOutSources& sources, const p
   if (sources.instances == nullptr) return {};
   peer::ChangedConfigsResponse out;
   std::size_t bytes = 0;
-  for (std::string& address : sources.instances->changed_configs(sources.clock.wall_time())) {
+  for (std::string& address : sources.instances->recently_changed_configs(sources.clock.wall_time())) {
     bytes += kFieldHeaderBytes + address.size();
     if (bytes > request.max_bytes()) break;
     out.add_addresses(std::move(address));

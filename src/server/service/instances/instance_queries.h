@@ -46,7 +46,7 @@ struct InstanceRange {
 };
 
 struct InstancePage : InstanceCoverage {
-  std::vector<MergedInstance> items{};  // each is a cc::Instance; sorted by key and member_name()
+  std::vector<MergedInstance> items{};  // each is a cc::Instance; sorted by key and name_or_ip()
   std::string next_cursor{};                   // `cursor` of the next page; empty: this is the last one
 };
 // At most `limit` instances of the range, for the configs that the caller may read. A refusal has its reason only if
@@ -55,19 +55,19 @@ Task<Result<InstancePage>> list_instances(ServiceContext& services, const Reques
                                              std::size_t limit);
 
 // The instances of one config that have got the same content last.
-struct InstanceCount {
+struct ReleaseInstanceCounts {
   std::string address;
   ReleaseNumber release_number = 0;
   std::string gray_name{};
-  InstanceStateCounts states{};
-  bool operator==(const InstanceCount&) const = default;
+  InstanceStateCounts state_counts{};
+  bool operator==(const ReleaseInstanceCounts&) const = default;
 };
-struct InstanceCounts : InstanceCoverage {
-  std::vector<InstanceCount> items{};                   // sorted by key, version and gray release
+struct CountInstancesResult : InstanceCoverage {
+  std::vector<ReleaseInstanceCounts> items{};                   // sorted by key, version and gray release
   std::map<std::string, InstanceStateCounts> by_application{};  // of all the configs together; "": it is not known
 };
 // Counts for those of the configs that the caller may read.
-Task<Result<InstanceCounts>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses);
+Task<Result<CountInstancesResult>> count_instances(ServiceContext& services, const RequestContext& ctx, std::vector<std::string> addresses);
 
 // Those of the configs for which FleetSnapshot::is_known_empty() holds; none if the nodes do not answer briefly. It checks no
 // permissions, because a caller may publish without the permission to read.
@@ -96,7 +96,7 @@ struct FleetSnapshot {
 FleetSnapshot query_fleet(const FanOutSources& sources, const std::string& address);
 
 // The keys of the configs of which a waiting or reporting instance has got another content than it had, or has
-// reported a new refusal, within InstanceRegistry::kChangeWindow. Sorted. Its cost does not depend on the number of instances.
+// reported a new refusal, within InstanceRegistry::kRecentChangeWindow. Sorted. Its cost does not depend on the number of instances.
 std::vector<std::string> query_changed_configs(const FanOutSources& sources);
 
 // --- for handle_peer_request() ---

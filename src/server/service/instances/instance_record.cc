@@ -37,7 +37,7 @@ const InstanceRecord* best_record(RecordSpan records, Eligible eligible, Rank ra
 // The one that describes the instance best.
 const InstanceRecord& most_detailed_record(RecordSpan records) {
   return *std::ranges::max_element(records, {},
-                                   [](const InstanceRecord& record) { return std::pair(record.detail, record.last_seen_at); });
+                                   [](const InstanceRecord& record) { return std::pair(record.detail_level, record.last_seen_at); });
 }
 
 bool is_directory_reader(RecordSpan records) {
@@ -51,7 +51,7 @@ struct LastContent {
   Timestamp received_at{};
 };
 
-LastContent last_content(RecordSpan records, const MergeContext& context) {
+LastContent last_content(RecordSpan records, const InstanceMergeContext& context) {
   const auto has_content = [](const InstanceRecord& record) { return record.current_content != nullptr; };
   const InstanceRecord* read = best_record(records, has_content, [](const InstanceRecord& record) { return record.confirmed_at; });
   if (read != nullptr) {
@@ -66,7 +66,7 @@ LastContent last_content(RecordSpan records, const MergeContext& context) {
   // A notification stands for the read only if the nodes may have forgotten that read, and know of no later one.
   if (notified != nullptr &&
       (read == nullptr || (notified->notified_content->revision > read->current_content->revision && read->confirmed_at < notified->notified_at &&
-                           (context.is_incomplete || read->confirmed_at < context.last_node_start ||
+                           (context.is_incomplete || read->confirmed_at < context.last_node_started_at ||
                             notified->notified_at < context.now - kRenotifyWindow)))) {
     LastContent assumed{.content = notified->notified_content, .received_at = notified->notified_at};
     for (const InstanceRecord& record : records) {
@@ -88,20 +88,20 @@ LastContent last_content(RecordSpan records, const MergeContext& context) {
 bool reports_on_delivery(const InstanceReports& reports, const LastContent& delivery) {
   if (!delivery.content) return false;
   if (!reports.has_revision) return reports.reported_at >= delivery.received_at;
-  return reports.content->revision == delivery.content->revision ||
-         (reports.content->id != 0 && reports.content->id == delivery.content->id);
+  return reports.reported_content->revision == delivery.content->revision ||
+         (reports.reported_content->content_id != 0 && reports.reported_content->content_id == delivery.content->content_id);
 }
 
 // The content that an instance has kept when it refused another one.
 DeliveredContent find_retained_content(RecordSpan records, const DeliveredContent& refused) {
   DeliveredContentPtr applied, other;
   const auto consider = [&](DeliveredContentPtr& best, const DeliveredContentPtr& content) {
-    if (content && content->revision < refused.revision && content->id != 0 && content->id != refused.id &&
+    if (content && content->revision < refused.revision && content->content_id != 0 && content->content_id != refused.content_id &&
         (!best || content->revision > best->revision))
       best = content;
   };
   for (const InstanceRecord& record : records) {
-    if (record.reports) consider(applied, record.reports->applied);
+    if (record.reports) consider(applied, record.reports->applied_content);
     consider(other, record.current_content);
     consider(other, record.previous_content);
   }
@@ -116,24 +116,24 @@ void merge_reports(RecordSpan records, const LastContent& delivery, MergedInstan
   const InstanceReports& last = *reporter->reports;
   // Some instances can only tell that a content is invalid. No step may wait for their report.
   const bool only_refuses = std::ranges::all_of(records, [](const InstanceRecord& record) {
-    return !record.reports || (record.reports->last_state == ReportedState::refused && !record.reports->applied);
+    return !record.reports || (record.reports->last_state == ReportedApplyState::refused && !record.reports->applied_content);
   });
   const bool has_stopped = last.reported_at < delivery.received_at - kReporterTimeout;
-  out.reported_state = reports_on_delivery(last, delivery) ? last.last_state : only_refuses || has_stopped ? ReportedState::none : ReportedState::pending;
-  if (out.reported_state == ReportedState::refused) {
-    out.refusal = {.content = *delivery.content, .reason = last.refusal_reason, .time = last.refused_at};
+  out.reported_state = reports_on_delivery(last, delivery) ? last.last_state : only_refuses || has_stopped ? ReportedApplyState::none : ReportedApplyState::pending;
+  if (out.reported_state == ReportedApplyState::refused) {
+    out.refusal = {.content = *delivery.content, .reason = last.refusal_reason, .refused_at = last.refused_at};
     // It may have refused a content from a node that is missing, and its reason may quote that.
-    if (!last.has_revision && !is_same_delivery(*last.content, *delivery.content)) out.refusal->content.id = 0;
+    if (!last.has_revision && !is_same_delivery(*last.reported_content, *delivery.content)) out.refusal->content.content_id = 0;
     out.running_content = find_retained_content(records, *delivery.content);
     return;
   }
   const InstanceRecord* const refuser = best_record(
-      records, [](const InstanceRecord& record) { return record.reports && record.reports->refused; },
+      records, [](const InstanceRecord& record) { return record.reports && record.reports->refused_content; },
       [](const InstanceRecord& record) { return record.reports->refused_at; });
   if (refuser == nullptr) return;
   const InstanceReports& past = *refuser->reports;
-  const bool was_withdrawn = out.reported_state == ReportedState::applied && past.refused->id == delivery.content->id;
-  if (!was_withdrawn) out.refusal = {.content = *past.refused, .reason = past.refusal_reason, .time = past.refused_at};
+  const bool was_withdrawn = out.reported_state == ReportedApplyState::applied && past.refused_content->content_id == delivery.content->content_id;
+  if (!was_withdrawn) out.refusal = {.content = *past.refused_content, .reason = past.refusal_reason, .refused_at = past.refused_at};
 }
 
 // --- waits ---
@@ -147,11 +147,11 @@ struct WaitHistory {
   void add(RecordSpan records) {
     for (const InstanceRecord& record : records) {
       active_periods.insert(active_periods.end(), record.active_periods.begin(), record.active_periods.end());
-      if (record.open_waits != 0 && !record.active_periods.empty()) active_periods.back() = {record.active_periods.back().start, Timestamp::max()};
+      if (record.open_wait_count != 0 && !record.active_periods.empty()) active_periods.back() = {record.active_periods.back().start, Timestamp::max()};
       if (record.watching_since != Timestamp{} && (watching_since == Timestamp{} || record.watching_since < watching_since))
         watching_since = record.watching_since;
       last_alive_at = std::max(last_alive_at, record.last_alive_at);
-      open_waits += record.open_waits;
+      open_waits += record.open_wait_count;
       backs_off_after_abort = backs_off_after_abort || record.backs_off_after_abort;
     }
   }
@@ -172,7 +172,7 @@ std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& wa
   constexpr std::size_t kCrashLoopReads = 3, kMaxRestarts = 4;
   std::vector<Timestamp> reads, restarts, since_last_wait;
   for (const InstanceRecord& record : records)
-    reads.insert(reads.end(), record.cold_reads.begin(), record.cold_reads.end());
+    reads.insert(reads.end(), record.cold_read_times.begin(), record.cold_read_times.end());
   std::ranges::sort(reads);
   const InstanceRecord::Period* const last_wait = waits.last_before(Timestamp::max());
   const InstanceRecord::Period* counted = nullptr;
@@ -191,23 +191,23 @@ std::vector<Timestamp> detect_restarts(RecordSpan records, const WaitHistory& wa
 
 bool is_crash_looping(const Instance& instance, Timestamp now) {
   constexpr std::chrono::minutes kRecent{1};
-  const auto restart_count = std::ranges::count_if(instance.restarts, [&](Timestamp restart) { return restart > instance.received_at; });
-  return restart_count >= 2 && instance.restarts.back() >= now - kRecent;
+  const auto restart_count = std::ranges::count_if(instance.restart_times, [&](Timestamp restart) { return restart > instance.received_at; });
+  return restart_count >= 2 && instance.restart_times.back() >= now - kRecent;
 }
 
 InstanceState compute_instance_state(const Instance& instance, bool is_lost, bool is_silent) {
   if (is_lost) return InstanceState::lost;
-  if (instance.reported_state == ReportedState::refused) return InstanceState::refused;
-  if (instance.reported_state == ReportedState::applied) return InstanceState::applied;
+  if (instance.reported_state == ReportedApplyState::refused) return InstanceState::refused;
+  if (instance.reported_state == ReportedApplyState::applied) return InstanceState::applied;
   if (is_silent) return InstanceState::unknown;
-  return instance.is_watcher || instance.reported_state == ReportedState::applying ? InstanceState::running : InstanceState::unknown;
+  return instance.is_watcher || instance.reported_state == ReportedApplyState::applying ? InstanceState::running : InstanceState::unknown;
 }
 
 void describe_instance(RecordSpan records, MergedInstance& out) {
   const InstanceRecord& detailed = most_detailed_record(records);
-  const bool has_name = std::ranges::any_of(records, &InstanceRecord::has_name);
+  const bool has_name = std::ranges::any_of(records, &InstanceRecord::has_explicit_name);
   out.record_key = detailed.record_key;
-  out.address = detailed.address();
+  out.config_address = detailed.address();
   if (has_name) out.name = detailed.instance_name();
   out.ip = detailed.identity.ip != IpAddress{} ? cc::to_string(detailed.identity.ip)
                  : has_name                          ? std::string()
@@ -216,16 +216,16 @@ void describe_instance(RecordSpan records, MergedInstance& out) {
   out.protocol = detailed.traits->protocol;
   out.requested_names = detailed.traits->requested_names;
   out.identity = detailed.identity;
-  out.owner = detailed.owner().substr(0, detailed.owner().find(kApplicationSeparator));
+  out.principal_name = detailed.owner().substr(0, detailed.owner().find(kApplicationSeparator));
   out.is_anonymous = detailed.traits->is_anonymous;
   out.access_key_application = detailed.traits->access_key_application;
   out.node_index = std::ranges::max_element(records, {}, [](const InstanceRecord& record) {
-                  return std::pair(record.open_waits != 0, record.last_seen_at);
+                  return std::pair(record.open_wait_count != 0, record.last_seen_at);
                 })->node_index;
   out.first_seen_revision = detailed.first_seen_revision;
   out.first_seen_at = detailed.first_seen_at;
   for (const InstanceRecord& record : records) {
-    if (!record.cold_reads.empty()) out.last_cold_read_at = std::max(out.last_cold_read_at, record.cold_reads.back());
+    if (!record.cold_read_times.empty()) out.last_unconditional_read_at = std::max(out.last_unconditional_read_at, record.cold_read_times.back());
   }
 }
 
@@ -239,7 +239,7 @@ void merge_seen_times(RecordSpan records, MergedInstance& out) {
 
 }  // namespace
 
-std::string make_record_key(std::string_view address, std::string_view instance_name, std::string_view owner) {
+std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view owner) {
   std::string record_key;
   record_key.reserve(address.size() + instance_name.size() + owner.size() + 3);
   for (const std::string_view part : {address, instance_name, owner})
@@ -263,13 +263,13 @@ std::string_view InstanceRecord::owner() const {
 
 std::string linked_record_key(std::span<const InstanceRecord> records) {
   const InstanceRecord& record = most_detailed_record(records);
-  if (is_directory_reader(records)) return make_record_key(kAnyDirectory, record.instance_name(), record.owner());
+  if (is_directory_reader(records)) return make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner());
   const std::string& proxy = record.traits->poll_ip;
-  return proxy.empty() ? std::string() : make_record_key(record.address(), proxy, record.owner());
+  return proxy.empty() ? std::string() : make_instance_record_key(record.address(), proxy, record.owner());
 }
 
-std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> records,
-                                            std::span<const InstanceRecord> linked, const MergeContext& context) {
+std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,
+                                            std::span<const InstanceRecord> linked, const InstanceMergeContext& context) {
   if (std::ranges::any_of(records, &InstanceRecord::is_proxy) &&
       std::ranges::none_of(records, &InstanceRecord::has_read))
     return std::nullopt;
@@ -283,7 +283,7 @@ std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> reco
     instance.release_number = delivery.content->release_number;
     instance.revision = delivery.content->revision;
     instance.gray_name = delivery.content->gray_name;
-    instance.content_id = delivery.content->id;
+    instance.content_id = delivery.content->content_id;
     instance.received_at = delivery.received_at;
   }
   merge_reports(records, delivery, instance);
@@ -311,16 +311,16 @@ std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> reco
   instance.max_poll_gap = expected_poll_gap(instance.protocol, waits.backs_off_after_abort && last_wait != nullptr && last_wait->aborted);
   const Timestamp silent_since = std::max(waits.last_alive_at, waits.watching_since);
   bool is_silent = instance.is_watcher && !instance.is_waiting && context.now - silent_since > instance.max_poll_gap;
-  instance.restarts = detect_restarts(records, waits, is_silent);
+  instance.restart_times = detect_restarts(records, waits, is_silent);
 
   if (is_silent && !context.is_incomplete && context.now - silent_since > kLostInstanceTtl) {
     if (context.now - instance.last_seen_at > kLostInstanceTtl) return std::nullopt;
-    if (instance.restarts.empty()) instance.is_watcher = is_silent = false;  // now it only reads
+    if (instance.restart_times.empty()) instance.is_watcher = is_silent = false;  // now it only reads
   }
   const bool is_lost = !context.is_incomplete && (is_silent || is_crash_looping(instance, context.now));
   instance.state = compute_instance_state(instance, is_lost, is_silent || is_crash_looping(instance, context.now));
-  instance.was_replaced = is_lost && instance.restarts.empty() && instance.reported_state != ReportedState::refused &&
-                          delivery.content && silent_since - instance.received_at > kReplacementThreshold;
+  instance.was_replaced = is_lost && instance.restart_times.empty() && instance.reported_state != ReportedApplyState::refused &&
+                          delivery.content && silent_since - instance.received_at > kInstanceReplacedAfter;
   return instance;
 }
 

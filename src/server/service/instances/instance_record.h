@@ -23,7 +23,7 @@ namespace cc::service {
 
 inline constexpr std::chrono::minutes kLostInstanceTtl{5};  // then an instance that has ended is no longer listed
 // An instance that ends so long after it got its content was replaced: that is no loss.
-inline constexpr std::chrono::minutes kReplacementThreshold{10};
+inline constexpr std::chrono::minutes kInstanceReplacedAfter{10};
 // For so long a client of Apollo is told again of a change that it has not read. Then it has read by itself.
 inline constexpr std::chrono::minutes kRenotifyWindow{5};
 
@@ -31,7 +31,7 @@ inline constexpr std::chrono::minutes kRenotifyWindow{5};
 struct DeliveredContent {
   ReleaseNumber release_number = 0;
   Revision revision = 0;  // of the change that gave it to the instance
-  Revision id = 0;        // content_id(); 0: only the revision is known
+  Revision content_id = 0;        // content_id(); 0: only the revision is known
   std::string gray_name{};
   bool is_secret = false;  // or it has encrypted values
   bool operator==(const DeliveredContent&) const = default;
@@ -39,7 +39,7 @@ struct DeliveredContent {
 using DeliveredContentPtr = std::shared_ptr<const DeliveredContent>;
 // Whether an instance has got nothing in between. The promotion of its gray release changes only version and name.
 inline bool is_same_delivery(const DeliveredContent& a, const DeliveredContent& b) {
-  return a.revision == b.revision && a.id == b.id;
+  return a.revision == b.revision && a.content_id == b.content_id;
 }
 
 // The names in a request that a mapping can change.
@@ -66,19 +66,19 @@ struct ClientTraits {
 inline constexpr std::string_view kAnyDirectory = "\xff";  // in place of a key; it follows all keys
 
 struct InstanceReports {
-  ReportedState last_state = ReportedState::none;
+  ReportedApplyState last_state = ReportedApplyState::none;
   Timestamp reported_at{};
   bool has_revision = false;  // otherwise it is about what the instance had got at that time
-  DeliveredContentPtr content{};     // without a revision in the report: what this node supposes
-  DeliveredContentPtr applied{};     // the last that was applied; may be null
-  DeliveredContentPtr refused{};     // likewise
+  DeliveredContentPtr reported_content{};     // without a revision in the report: what this node supposes
+  DeliveredContentPtr applied_content{};     // the last that was applied; may be null
+  DeliveredContentPtr refused_content{};     // likewise
   std::string refusal_reason{};
   Timestamp refused_at{};
 };
 
 // "prod/shop/default/a.yaml\nshop-1\nkey:7\n". The credential is part of it, so no caller can touch the record of
 // another. The protocol is not, so that a sidecar can report for a client of Apollo.
-std::string make_record_key(std::string_view address, std::string_view instance_name, std::string_view owner);
+std::string make_instance_record_key(std::string_view address, std::string_view instance_name, std::string_view owner);
 // In the position of a shared config it can follow the owner, with the application of the instance: several
 // applications on one machine can have the same credential, or none.
 inline constexpr char kApplicationSeparator = '\t';
@@ -111,12 +111,12 @@ struct InstanceRecord {
   Timestamp watching_since{};
   // Oldest first. The first one also covers all that were forgotten, so that a gap between two is always real.
   boost::container::static_vector<Period, kMaxPeriods> active_periods{};
-  boost::container::static_vector<Timestamp, kMaxColdReads> cold_reads{};  // those between its waits; oldest first
-  std::uint32_t open_waits = 0;  // if there are any, the last period lasts until now
+  boost::container::static_vector<Timestamp, kMaxColdReads> cold_read_times{};  // those between its waits; oldest first
+  std::uint32_t open_wait_count = 0;  // if there are any, the last period lasts until now
 
   std::uint16_t node_index = 0;  // when merging: the number of its node
-  DetailLevel detail = DetailLevel::report_only;
-  bool has_name = false;
+  DetailLevel detail_level = DetailLevel::report_only;
+  bool has_explicit_name = false;
   bool has_read = false;
   bool is_proxy = false;            // the ClientTraits::poll_ip of another record names it
   bool backs_off_after_abort = false;  // a client of Apollo that polls without its address
@@ -132,7 +132,7 @@ struct MergedInstance : cc::Instance {
   struct Refusal {
     DeliveredContent content;
     std::string reason;
-    Timestamp time{};
+    Timestamp refused_at{};
   };
 
   std::string record_key{};
@@ -142,18 +142,18 @@ struct MergedInstance : cc::Instance {
   RequestedNames requested_names{};
   DeliveredContent running_content{};                // an earlier content if it has refused the last one; empty: not known
   std::optional<Refusal> refusal{};  // the last one
-  bool was_replaced = false;         // it is lost, but only after kReplacementThreshold
+  bool was_replaced = false;         // it is lost, but only after kInstanceReplacedAfter
 };
 
 // What limits the knowledge of the nodes.
-struct MergeContext {
+struct InstanceMergeContext {
   Timestamp now{};
   bool is_incomplete = false;  // a node is missing, or still filling
-  Timestamp last_node_start{};           // of any node: earlier requests may be forgotten
+  Timestamp last_node_started_at{};           // of any node: earlier requests may be forgotten
 };
 // `records`: those with one position; not empty. `linked`: those with its linked_record_key(). Returns nothing for an
 // instance that has ended kLostInstanceTtl ago, and for a record that only has the waits of others.
-std::optional<MergedInstance> merge_records(std::span<const InstanceRecord> records,
-                                            std::span<const InstanceRecord> linked, const MergeContext& context);
+std::optional<MergedInstance> merge_instance_records(std::span<const InstanceRecord> records,
+                                            std::span<const InstanceRecord> linked, const InstanceMergeContext& context);
 
 }  // namespace cc::service

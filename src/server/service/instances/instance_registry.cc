@@ -24,9 +24,9 @@ std::string_view application_prefix(std::string_view address) {
 }
 
 std::string descriptor_record_key(std::string_view address, const InstanceDescriptor& descriptor) {
-  if (descriptor.shared_application.empty() || split_address(address).application != descriptor.shared_application)
-    return make_record_key(address, descriptor.instance_name, descriptor.owner);
-  return make_record_key(address, descriptor.instance_name, descriptor.owner + kApplicationSeparator + descriptor.traits.application);
+  if (descriptor.shared_application.empty() || split_config_address(address).application != descriptor.shared_application)
+    return make_instance_record_key(address, descriptor.instance_name, descriptor.owner);
+  return make_instance_record_key(address, descriptor.instance_name, descriptor.owner + kApplicationSeparator + descriptor.traits.application);
 }
 
 bool is_partial(const InstanceIdentity& instance) {
@@ -37,7 +37,7 @@ bool is_partial(const InstanceIdentity& instance) {
 void record_activity(InstanceRecord& record, Timestamp now) {
   constexpr std::chrono::milliseconds kPeriodMergeGap{500};
   record.last_alive_at = now;
-  if (record.open_waits != 0) return;
+  if (record.open_wait_count != 0) return;
   auto& periods = record.active_periods;
   if (!periods.empty() && !periods.back().aborted && now - periods.back().end <= kPeriodMergeGap) {
     periods.back().end = now;
@@ -51,13 +51,13 @@ void record_activity(InstanceRecord& record, Timestamp now) {
 }
 
 bool has_read_since_last_wait(const InstanceRecord& record) {
-  return !record.cold_reads.empty() &&
-         (record.active_periods.empty() || record.cold_reads.back() >= record.active_periods.back().end);
+  return !record.cold_read_times.empty() &&
+         (record.active_periods.empty() || record.cold_read_times.back() >= record.active_periods.back().end);
 }
 
 void record_cold_read(InstanceRecord& record, Timestamp now) {
-  auto& reads = record.cold_reads;
-  if (record.open_waits != 0 || (has_read_since_last_wait(record) && now - reads.back() < std::chrono::seconds(1)))
+  auto& reads = record.cold_read_times;
+  if (record.open_wait_count != 0 || (has_read_since_last_wait(record) && now - reads.back() < std::chrono::seconds(1)))
     return;
   if (reads.size() == InstanceRecord::kMaxColdReads) reads.erase(reads.begin());
   reads.push_back(now);
@@ -76,7 +76,7 @@ struct InstanceRegistry::Entry {
   intrusive::set_member_hook<intrusive::optimize_size<true>> by_key{};
   intrusive::list_member_hook<> by_age{}, by_owner{};
   Owner* owner = nullptr;  // null: it was evicted, and lives only for its holds
-  // Of kAnyDirectory: see canary_config().
+  // Of kAnyDirectory: see canary_config_address().
   std::unique_ptr<Canary> canary{};
   Timestamp marked_proxy_at{};  // when InstanceRecord::is_proxy was last set
   std::uint32_t handle_count = 0;
@@ -198,9 +198,9 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
 
   using std::chrono::floor, std::chrono::minutes;
   bool is_runtime_due = floor<minutes>(record.last_seen_at) != floor<minutes>(now.time);
-  if (detail >= record.detail) {
-    record.detail = detail;
-    record.has_name = descriptor.has_name;
+  if (detail >= record.detail_level) {
+    record.detail_level = detail;
+    record.has_explicit_name = descriptor.has_explicit_name;
     record.identity = descriptor.instance;
     if (is_partial(record.identity)) record.identity.visibility = InstanceIdentity::GrayVisibility::matching;
     // With `format: files`, Spring Cloud Consul waits for folders, but reads single keys.
@@ -215,7 +215,7 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
       is_runtime_due = true;
     }
   }
-  if (is_runtime_due && record.detail != RecordDetail::report_only && record.address() != kAnyDirectory) {
+  if (is_runtime_due && record.detail_level != RecordDetail::report_only && record.address() != kAnyDirectory) {
     const ClientLanguage runtime = detect_client_language(record.traits->protocol, record.traits->user_agent);
     runtimes[std::string(application_prefix(record.address()))][runtime] = now.time;
   }
@@ -224,7 +224,7 @@ InstanceRegistry::Entry& InstanceRegistry::Table::touch(std::string record_key, 
 }
 
 DeliveredContentPtr InstanceRegistry::Table::intern(const DeliveredContent& content) {
-  DeliveredContentPtr& recent = contents[(content.revision * 31 + content.id * 7 + content.release_number) % contents.size()];
+  DeliveredContentPtr& recent = contents[(content.revision * 31 + content.content_id * 7 + content.release_number) % contents.size()];
   if (!recent || *recent != content) recent = std::make_shared<const DeliveredContent>(content);
   return recent;
 }
@@ -234,7 +234,7 @@ void InstanceRegistry::Table::set_current_content(InstanceRecord& record, const 
   record.confirmed_at = now;
   if (record.current_content && *record.current_content == content) return;
   if (!record.current_content || !is_same_delivery(*record.current_content, content)) record.received_at = now;
-  if (record.current_content && record.current_content->id != content.id) {
+  if (record.current_content && record.current_content->content_id != content.content_id) {
     record.previous_content = record.current_content;
     if (record.watching_since != Timestamp{} || record.reports) mark_changed(record.address(), now);
   }
@@ -252,7 +252,7 @@ void InstanceRegistry::Table::record_notified(InstanceRecord& record, const Deli
 // `is_certain`: the record has the labels and the address with which the instance reads.
 void InstanceRegistry::Table::record_claimed_content(InstanceRecord& record, const view::PackedRelease& release,
                                           const PollRequest& poll, bool is_certain, Timestamp now) {
-  const DeliveredContent content = resolve_content(release, record.identity);
+  const DeliveredContent content = resolve_delivered_content(release, record.identity);
   if (content.revision > poll.known_revision) {
     if (poll.kind != PollRequest::Kind::immediate) mark_changed(record.address(), now);
     return;
@@ -270,17 +270,17 @@ void InstanceRegistry::Table::mark_changed(std::string_view address, Timestamp n
   (it != changed.end() ? it->second : changed[std::string(address)]) = now;
 }
 
-DeliveredContent resolve_content(const view::PackedRelease& release, const InstanceIdentity& instance) {
-  if (release.gray() == nullptr) {
+DeliveredContent resolve_delivered_content(const view::PackedRelease& release, const InstanceIdentity& instance) {
+  if (release.gray_releases() == nullptr) {
     return {.release_number = release.number(),
             .revision = release.revision(),
-            .id = release.revision(),
+            .content_id = release.revision(),
             .is_secret = release.secret() || release.has_encrypted_values()};
   }
-  const ReleasePtr resolved = release.gray()->select_release(release.unpack(), instance);
+  const ReleasePtr resolved = release.gray_releases()->select_release(release.unpack(), instance);
   return {.release_number = resolved->number,
           .revision = resolved->revision,
-          .id = content_id(*resolved),
+          .content_id = content_id(*resolved),
           .gray_name = resolved->gray_name,
           .is_secret = resolved->secret || resolved->revealed_copy != nullptr};
 }
@@ -311,21 +311,21 @@ bool InstanceRegistry::is_warming_up(Timestamp now) const {
 }
 
 void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content, bool is_cold_read,
-                          RequestStamp now) {
+                          RequestStamp stamp) {
   std::string record_key = descriptor_record_key(address, descriptor);
   const std::lock_guard lock(table_->mutex);
-  Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, now);
+  Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, stamp);
   InstanceRecord& record = entry.record;
   if (!is_cold_read) {
-    record_activity(record, now.time);
-  } else if (record.open_waits == 0) {
-    record_cold_read(record, now.time);
+    record_activity(record, stamp.time);
+  } else if (record.open_wait_count == 0) {
+    record_cold_read(record, stamp.time);
   } else if (record.current_content && is_same_delivery(*record.current_content, content) &&
-             now.time - record.received_at >= std::chrono::seconds(1) && entry.redundant_reads != UINT8_MAX) {
+             stamp.time - record.received_at >= std::chrono::seconds(1) && entry.redundant_reads != UINT8_MAX) {
     ++entry.redundant_reads;
   }
   record.has_read = true;
-  table_->set_current_content(record, content, now.time);
+  table_->set_current_content(record, content, stamp.time);
   if (descriptor.traits.poll_ip.empty() || record.watching_since != Timestamp{}) return;
   InstanceDescriptor proxy{.instance_name = descriptor.traits.poll_ip,
                        .owner = descriptor.owner,
@@ -333,13 +333,13 @@ void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::st
                        .traits = descriptor.traits,
                        .shared_application = descriptor.shared_application};
   proxy.traits.poll_ip.clear();
-  Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, now);
+  Entry& proxy_entry = table_->touch(descriptor_record_key(address, proxy), proxy, RecordDetail::report_only, stamp);
   proxy_entry.record.is_proxy = true;
-  proxy_entry.marked_proxy_at = now.time;
+  proxy_entry.marked_proxy_at = stamp.time;
 }
 
 InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor& descriptor, const view::PackedRelease* release,
-                                         PollRequest poll, RequestStamp now) {
+                                         PollRequest poll, RequestStamp stamp) {
   using Kind = PollRequest::Kind;
   const bool exists = release != nullptr && !release->deleted();
   const bool is_start = exists && poll.known_revision == 0;
@@ -349,60 +349,60 @@ InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor&
   const std::lock_guard lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
   Entry& entry = table_->touch(std::move(record_key), descriptor,
-                               is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, now);
+                               is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, stamp);
   InstanceRecord& record = entry.record;
-  if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = now.time;
+  if (poll.kind != Kind::immediate && record.watching_since == Timestamp{}) record.watching_since = stamp.time;
   record.backs_off_after_abort = descriptor.instance.visibility == InstanceIdentity::GrayVisibility::any;
-  if (is_start && !has_read_since_last_wait(record)) record_cold_read(record, now.time);
-  if (!is_start || is_wait) record_activity(record, now.time);
+  if (is_start && !has_read_since_last_wait(record)) record_cold_read(record, stamp.time);
+  if (!is_start || is_wait) record_activity(record, stamp.time);
   // A newer revision than that of this node is from a node that is ahead: it does not name the content here.
-  if (exists && !is_start && poll.known_revision <= now.revision) {
-    const bool is_certain = record.detail == RecordDetail::full || release->gray() == nullptr;
-    table_->record_claimed_content(record, *release, poll, is_certain, now.time);
+  if (exists && !is_start && poll.known_revision <= stamp.revision) {
+    const bool is_certain = record.detail_level == RecordDetail::full || release->gray_releases() == nullptr;
+    table_->record_claimed_content(record, *release, poll, is_certain, stamp.time);
   }
-  if (is_wait) ++record.open_waits;
+  if (is_wait) ++record.open_wait_count;
   if (entry.handle_count++ == 0) table_->idle.erase(table_->idle.iterator_to(entry));
-  return {.entry = &entry, .is_wait = is_wait};
+  return {.entry = &entry, .is_waiting = is_wait};
 }
 
-void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release, ReportedState report,
-                            Revision revision, const std::string& reason, RequestStamp now) {
+void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release, ReportedApplyState report,
+                            Revision revision, const std::string& reason, RequestStamp stamp) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
   const std::lock_guard lock(table_->mutex);
-  InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, now).record;
-  record.last_alive_at = now.time;
+  InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, stamp).record;
+  record.last_alive_at = stamp.time;
   InstanceReports reports = record.reports ? *record.reports : InstanceReports{};
   // A report on an earlier content, which was overtaken.
-  if (revision != 0 && reports.has_revision && record.current_content && reports.content->revision == record.current_content->revision &&
+  if (revision != 0 && reports.has_revision && record.current_content && reports.reported_content->revision == record.current_content->revision &&
       revision < record.current_content->revision)
     return;
 
   // After a restart of the nodes, a repeated report may be all that they learn of an instance.
-  const DeliveredContent current = resolve_content(release, record.identity);
-  if (revision == current.revision) table_->set_current_content(record, current, now.time);
+  const DeliveredContent current = resolve_delivered_content(release, record.identity);
+  if (revision == current.revision) table_->set_current_content(record, current, stamp.time);
   DeliveredContentPtr content;
-  for (const DeliveredContentPtr& existing : {record.previous_content, reports.refused, record.notified_content, record.current_content}) {
+  for (const DeliveredContentPtr& existing : {record.previous_content, reports.refused_content, record.notified_content, record.current_content}) {
     if (existing && existing->revision == (revision != 0 ? revision : current.revision)) content = existing;
   }
   // Without a revision it is about the content that was read here, or about one that was read at another node.
   const bool is_unsure =
-      revision == 0 && (record.detail != RecordDetail::full ? release.gray() != nullptr : record.current_content && !content);
+      revision == 0 && (record.detail_level != RecordDetail::full ? release.gray_releases() != nullptr : record.current_content && !content);
   if (!content || is_unsure)
     content = table_->intern(revision != 0 || is_unsure ? DeliveredContent{.revision = revision} : current);
 
-  if (report == ReportedState::applied) reports.applied = content;
-  if (report == ReportedState::refused) {
-    if (reports.last_state != ReportedState::refused || reports.refused->revision != content->revision) {
-      reports.refused_at = now.time;
-      table_->mark_changed(record.address(), now.time);
+  if (report == ReportedApplyState::applied) reports.applied_content = content;
+  if (report == ReportedApplyState::refused) {
+    if (reports.last_state != ReportedApplyState::refused || reports.refused_content->revision != content->revision) {
+      reports.refused_at = stamp.time;
+      table_->mark_changed(record.address(), stamp.time);
     }
-    reports.refused = content;
+    reports.refused_content = content;
     reports.refusal_reason = reason;
   }
   reports.last_state = report;
-  reports.reported_at = now.time;
+  reports.reported_at = stamp.time;
   reports.has_revision = revision != 0;
-  reports.content = std::move(content);
+  reports.reported_content = std::move(content);
   record.reports = std::make_shared<const InstanceReports>(std::move(reports));
 }
 
@@ -414,39 +414,39 @@ void InstanceRegistry::record_delivery(Handle handle, const view::PackedRelease&
   const std::lock_guard lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   record.has_read = true;
-  table_->set_current_content(record, resolve_content(release, record.identity), now);
+  table_->set_current_content(record, resolve_delivered_content(release, record.identity), now);
 }
 
 void InstanceRegistry::record_notification(Handle handle, const view::PackedRelease& release, Timestamp now) {
   const std::lock_guard lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
-  const DeliveredContent content = resolve_content(release, record.identity);
+  const DeliveredContent content = resolve_delivered_content(release, record.identity);
   if (!record.current_content || !is_same_delivery(*record.current_content, content)) table_->record_notified(record, content, now);
 }
 
-std::optional<Timestamp> InstanceRegistry::unread_since(Handle handle, bool include_first) const {
+std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle handle, bool include_initial_content) const {
   const std::lock_guard lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
-  if (!record.notified_content || !(include_first || record.current_content || record.previous_content)) return std::nullopt;
+  if (!record.notified_content || !(include_initial_content || record.current_content || record.previous_content)) return std::nullopt;
   return record.notified_at;
 }
 
 std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, const view::PackedRelease& release, Timestamp now) {
-  if (release.gray() == nullptr) return std::nullopt;
+  if (release.gray_releases() == nullptr) return std::nullopt;
   const std::lock_guard lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
-  if (!release.gray()->is_initial_canary(record.identity)) return std::nullopt;
+  if (!release.gray_releases()->is_initial_canary(record.identity)) return std::nullopt;
   if (handle.entry->canary) return handle.entry->canary->since;
-  const DeliveredContent content = resolve_content(release, record.identity);
+  const DeliveredContent content = resolve_delivered_content(release, record.identity);
   const auto matches = [&](const DeliveredContentPtr& existing) { return existing && is_same_delivery(*existing, content); };
   const Timestamp since = matches(record.current_content) ? record.received_at : matches(record.notified_content) ? record.notified_at : now;
-  const auto directory_entry = table_->entries.find(make_record_key(kAnyDirectory, record.instance_name(), record.owner()));
+  const auto directory_entry = table_->entries.find(make_instance_record_key(kAnyDirectory, record.instance_name(), record.owner()));
   if (directory_entry != table_->entries.end())
     directory_entry->canary = std::make_unique<Entry::Canary>(std::string(record.address()), since);
   return since;
 }
 
-std::string InstanceRegistry::canary_config(Handle handle) const {
+std::string InstanceRegistry::canary_config_address(Handle handle) const {
   const std::lock_guard lock(table_->mutex);
   return handle.entry->canary ? handle.entry->canary->address : std::string();
 }
@@ -456,10 +456,10 @@ void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_chan
   Entry& entry = *handle.entry;
   InstanceRecord& record = entry.record;
   const std::lock_guard lock(table_->mutex);
-  if (handle.is_wait) {
+  if (handle.is_waiting) {
     record.last_alive_at = now;
     if (has_changed) table_->mark_changed(record.address(), now);
-    if (--record.open_waits == 0) {
+    if (--record.open_wait_count == 0) {
       record.active_periods.back().end = now;
       record.active_periods.back().aborted = aborted && entry.redundant_reads < kRedundantReadThreshold;
       entry.redundant_reads = 0;
@@ -473,11 +473,11 @@ void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_chan
   const std::unique_ptr<Entry> evicted(&entry);
 }
 
-std::string InstanceRegistry::visit(std::string_view prefix, std::string_view after, const Scopes& scopes, Timestamp now,
+std::string InstanceRegistry::visit_records(std::string_view prefix, std::string_view after_key, const ScopeSet& scopes, Timestamp now,
                              const Visitor& visitor) const {
   constexpr int kStepsUnderLock = 256;
   const bool wants_directories = prefix.starts_with(kAnyDirectory);
-  std::string from = std::max(std::string(prefix), std::string(after) + '\0');
+  std::string from = std::max(std::string(prefix), std::string(after_key) + '\0');
   for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
     const std::lock_guard lock(table_->mutex);
     auto it = table_->entries.lower_bound(from);
@@ -486,7 +486,7 @@ std::string InstanceRegistry::visit(std::string_view prefix, std::string_view af
       if (step == kStepsUnderLock) break;
       const InstanceRecord& record = it->record;
       if (record.address() == kAnyDirectory && !wants_directories) return "";
-      if (const AddressParts scope = split_address(record.address()); !is_in_scopes(scopes, scope.environment, scope.application)) {
+      if (const ConfigAddressParts scope = split_config_address(record.address()); !is_in_scopes(scopes, scope.environment, scope.application)) {
         if (wants_directories) return "";
         it = table_->entries.upper_bound(std::string(application_prefix(record.address())) + "/\xff");  // skips the application
         continue;
@@ -500,10 +500,10 @@ std::string InstanceRegistry::visit(std::string_view prefix, std::string_view af
   }
 }
 
-std::vector<std::string> InstanceRegistry::changed_configs(Timestamp now) const {
+std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp now) const {
   std::vector<std::string> addresses;
   const std::lock_guard lock(table_->mutex);
-  std::erase_if(table_->changed, [&](const auto& item) { return item.second < now - kChangeWindow; });
+  std::erase_if(table_->changed, [&](const auto& item) { return item.second < now - kRecentChangeWindow; });
   for (const auto& [address, time] : table_->changed)
     addresses.push_back(address);
   return addresses;

@@ -26,7 +26,7 @@ class ThreeNodeInstanceTest : public testing::Test {
   void publish() {
     Release release;
     release.address_text = kConfig;
-    release.address = ConfigAddress::from_parts(split_address(kConfig));
+    release.address = ConfigAddress::from_parts(split_config_address(kConfig));
     release.number = ++release_number;
     release.revision = 10 * release_number;
     release.etag = "\"" + std::to_string(release.revision) + "\"";
@@ -35,7 +35,7 @@ class ThreeNodeInstanceTest : public testing::Test {
   // Each request takes a millisecond.
   RequestStamp next() { return {.time = now += 1ms, .revision = published->revision()}; }
   void read(std::size_t node, bool is_fresh = true) {
-    nodes.at(node).record_read(sender, kConfig, resolve_content(*published, sender.instance), is_fresh, next());
+    nodes.at(node).record_read(sender, kConfig, resolve_delivered_content(*published, sender.instance), is_fresh, next());
   }
   // A wait, until the destructor answers it.
   struct Wait {
@@ -53,14 +53,14 @@ class ThreeNodeInstanceTest : public testing::Test {
     Wait last = wait(node);
     last.breaks = true;
   }
-  void report(std::size_t node, ReportedState state, Revision revision, const std::string& reason = {}) {
+  void report(std::size_t node, ReportedApplyState state, Revision revision, const std::string& reason = {}) {
     nodes.at(node).record_report(sender, *published, state, revision, reason, next());
   }
 
   std::vector<InstanceRecord> records_at(const std::string& position) const {
     std::vector<InstanceRecord> records;
     for (const InstanceRegistry& node : nodes) {
-      node.visit(position, "", {{"", ""}}, now, [&](const InstanceRecord& item) {
+      node.visit_records(position, "", {{"", ""}}, now, [&](const InstanceRecord& item) {
         records.push_back(item);
         return true;
       });
@@ -68,17 +68,17 @@ class ThreeNodeInstanceTest : public testing::Test {
     return records;
   }
   std::optional<MergedInstance> find() const {
-    const auto records = records_at(make_record_key(kConfig, sender.instance_name, sender.owner));
+    const auto records = records_at(make_instance_record_key(kConfig, sender.instance_name, sender.owner));
     if (records.empty()) return std::nullopt;
     const std::string link = linked_record_key(records);
-    return merge_records(records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
-                         {.now = now, .is_incomplete = is_incomplete, .last_node_start = last_start});
+    return merge_instance_records(records, link.empty() ? std::vector<InstanceRecord>() : records_at(link),
+                         {.now = now, .is_incomplete = is_incomplete, .last_node_started_at = last_start});
   }
   MergedInstance merged() const { return find().value(); }
   InstanceState state() const { return merged().state; }
 
   std::array<InstanceRegistry, 3> nodes;
-  InstanceDescriptor sender{.instance_name = "shop-1", .owner = "key:1", .has_name = true, .instance = make_instance_identity("shop-1", "", "")};
+  InstanceDescriptor sender{.instance_name = "shop-1", .owner = "key:1", .has_explicit_name = true, .instance = make_instance_identity("shop-1", "", "")};
   Timestamp now{24h}, last_start{};
   bool is_incomplete = false;
   ReleaseNumber release_number = 0;
@@ -138,7 +138,7 @@ TEST_F(ThreeNodeInstanceTest, IsLostAfterItsPauseUnlessANodeMayKnowMore) {
 TEST_F(ThreeNodeInstanceTest, WasReplacedIfItEndsLongAfterItGotItsContent) {
   {
     Wait last = wait(0);
-    now += kReplacementThreshold + 1s;
+    now += kInstanceReplacedAfter + 1s;
     last.breaks = true;
   }
   now += 6s;
@@ -155,7 +155,7 @@ TEST_F(ThreeNodeInstanceTest, IsLostIfItStartsAgainAndAgain) {
     now += 1s;
     read(life);  // a starting program can read twice
     wait_and_end(life);
-    EXPECT_THAT(merged().restarts, SizeIs(life + 1));
+    EXPECT_THAT(merged().restart_times, SizeIs(life + 1));
   }
   const Wait open = wait(2);
   EXPECT_EQ(state(), InstanceState::lost);
@@ -171,7 +171,7 @@ TEST_F(ThreeNodeInstanceTest, RestartsAlsoIfItEndsBeforeItCanWait) {
     read(life);
     wait(life, PollRequest{.known_revision = 0});
   }
-  EXPECT_THAT(merged().restarts, SizeIs(3));
+  EXPECT_THAT(merged().restart_times, SizeIs(3));
   EXPECT_EQ(state(), InstanceState::lost);
 }
 
@@ -184,7 +184,7 @@ TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfItReadsAfterEachAnswer) {
     }
     if (poll < 2) read(2);
     now += 1s;
-    EXPECT_THAT(merged().restarts, IsEmpty());
+    EXPECT_THAT(merged().restart_times, IsEmpty());
   }
 }
 
@@ -209,7 +209,7 @@ TEST_F(ThreeNodeInstanceTest, DoesNotRestartIfItReadsAllTheTime) {
   }
   now += 1s;
   read(0);
-  EXPECT_THAT(merged().restarts, IsEmpty());
+  EXPECT_THAT(merged().restart_times, IsEmpty());
 }
 
 TEST_F(ThreeNodeInstanceTest, HasALongPauseAfterABreakIfItPollsAsAgolloDoes) {
@@ -268,7 +268,7 @@ TEST_F(ThreeNodeInstanceTest, MayBeSeveralProgramsWhileItHasSeveralWaits) {
 }
 
 TEST_F(ThreeNodeInstanceTest, HasTheContentThatItReadsAfterANotification) {
-  const DeliveredContent own = resolve_content(*published, sender.instance);
+  const DeliveredContent own = resolve_delivered_content(*published, sender.instance);
   publish();
   const Wait open = wait(0, PollRequest{.known_revision = 20, .is_notification = true});
   nodes[1].record_read(sender, kConfig, own, false, next());
@@ -278,20 +278,20 @@ TEST_F(ThreeNodeInstanceTest, HasTheContentThatItReadsAfterANotification) {
 
 TEST_F(ThreeNodeInstanceTest, IsNotExpectedToReportIfItHadStoppedReporting) {
   read(0);
-  report(0, ReportedState::applied, 10);
+  report(0, ReportedApplyState::applied, 10);
   now += 4min;
   publish();
   read(0);
-  EXPECT_EQ(merged().reported_state, ReportedState::none);
+  EXPECT_EQ(merged().reported_state, ReportedApplyState::none);
 }
 
 TEST_F(ThreeNodeInstanceTest, MayHaveRefusedAnyContentIfItMayHaveReadAtAMissingNode) {
   read(0);
-  report(0, ReportedState::refused, 0, "quotes release 1");
-  EXPECT_EQ(merged().refusal.value().content.id, 10u);
+  report(0, ReportedApplyState::refused, 0, "quotes release 1");
+  EXPECT_EQ(merged().refusal.value().content.content_id, 10u);
   publish();
-  report(0, ReportedState::refused, 0, "quotes release 2");
-  EXPECT_EQ(merged().refusal.value().content.id, 0u);
+  report(0, ReportedApplyState::refused, 0, "quotes release 2");
+  EXPECT_EQ(merged().refusal.value().content.content_id, 0u);
 }
 
 TEST_F(ThreeNodeInstanceTest, HasAContentOfWhichItWasNotifiedOnlyIfItsReadMayBeForgotten) {
@@ -299,11 +299,11 @@ TEST_F(ThreeNodeInstanceTest, HasAContentOfWhichItWasNotifiedOnlyIfItsReadMayBeF
   publish();
   const Wait open = wait(0, PollRequest{.known_revision = 20, .is_notification = true});
   EXPECT_EQ(merged().release_number, 1u);
-  EXPECT_TRUE(nodes[0].unread_since(open.hold, false));
+  EXPECT_TRUE(nodes[0].notification_unread_since(open.hold, false));
   last_start = now;
   EXPECT_EQ(merged().release_number, 2u);
   read(0);
-  EXPECT_FALSE(nodes[0].unread_since(open.hold, false));
+  EXPECT_FALSE(nodes[0].notification_unread_since(open.hold, false));
 }
 
 TEST_F(ThreeNodeInstanceTest, HasTheContentOfTheLastEventOfItsStreamOnlyIfItsReadMayBeForgotten) {
@@ -318,54 +318,54 @@ TEST_F(ThreeNodeInstanceTest, HasTheContentOfTheLastEventOfItsStreamOnlyIfItsRea
 TEST_F(ThreeNodeInstanceTest, HasNotReportedOnANewerContent) {
   for (const Revision named : {10, 0}) {
     read(0);
-    report(1, ReportedState::applied, named);
+    report(1, ReportedApplyState::applied, named);
     EXPECT_EQ(state(), InstanceState::applied);
     publish();
     read(2);
-    if (named != 0) report(0, ReportedState::applied, named);
-    EXPECT_EQ(merged().reported_state, ReportedState::pending);
+    if (named != 0) report(0, ReportedApplyState::applied, named);
+    EXPECT_EQ(merged().reported_state, ReportedApplyState::pending);
   }
 }
 
 TEST_F(ThreeNodeInstanceTest, IsNotExpectedToReportIfItHasOnlyEverRefused) {
   read(0);
-  report(1, ReportedState::refused, 10, "invalid");
+  report(1, ReportedApplyState::refused, 10, "invalid");
   publish();
   read(2);
-  EXPECT_EQ(merged().reported_state, ReportedState::none);
+  EXPECT_EQ(merged().reported_state, ReportedApplyState::none);
 }
 
 TEST_F(ThreeNodeInstanceTest, RunsTheEarlierContentAfterARefusalWhichStaysVisible) {
   read(0);
   publish();
   read(1);
-  report(2, ReportedState::refused, 20, "the pool is empty");
+  report(2, ReportedApplyState::refused, 20, "the pool is empty");
   EXPECT_EQ(state(), InstanceState::refused);
   EXPECT_EQ(merged().release_number, 2u);
   EXPECT_EQ(merged().running_content.release_number, 1u);
-  EXPECT_THAT(nodes[2].changed_configs(now), ElementsAre(kConfig));
+  EXPECT_THAT(nodes[2].recently_changed_configs(now), ElementsAre(kConfig));
   publish();
   read(0);
-  report(1, ReportedState::applied, 30);
+  report(1, ReportedApplyState::applied, 30);
   EXPECT_EQ(state(), InstanceState::applied);
   EXPECT_EQ(merged().refusal.value().content.release_number, 2u);
   EXPECT_EQ(merged().refusal.value().reason, "the pool is empty");
-  EXPECT_THAT(nodes[2].changed_configs(now + 3min), IsEmpty());
+  EXPECT_THAT(nodes[2].recently_changed_configs(now + 3min), IsEmpty());
 }
 
 TEST_F(ThreeNodeInstanceTest, IsNotTouchedByAnotherCredential) {
   read(0);
   sender.owner = "key:2";
-  report(0, ReportedState::refused, 10);
+  report(0, ReportedApplyState::refused, 10);
   sender.owner = "key:1";
-  EXPECT_EQ(merged().reported_state, ReportedState::none);
+  EXPECT_EQ(merged().reported_state, ReportedApplyState::none);
 }
 
 TEST_F(ThreeNodeInstanceTest, TakesRoomFromTheOwnerThatHasMostEvenIfItWaits) {
   InstanceRegistry small(4);
   const auto add = [&](const char* owner, const std::string& name) {
     return small.record_poll(
-        {.instance_name = name, .owner = "key:" + name, .quota_owner = identity::Owner::from_user(owner), .has_name = true},
+        {.instance_name = name, .owner = "key:" + name, .quota_owner = identity::Owner::from_user(owner), .has_explicit_name = true},
         published.get(), {.known_revision = 10}, next());
   };
   std::vector<InstanceRegistry::Handle> holds{add("bill", "bill-1")};

@@ -52,7 +52,7 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
                                      : std::string(requester.client_ip),
       .owner = is_anonymous ? "network " + identity::client_network(requester.client_ip) : requester.caller.name,
       .quota_owner = requester.caller.owner(requester.client_ip),
-      .has_name = !requester.instance_name.empty(),
+      .has_explicit_name = !requester.instance_name.empty(),
       .traits = {.protocol = std::string(requester.protocol),
                  .user_agent = std::string(requester.user_agent.substr(0, kMaxName)),
                  .is_anonymous = is_anonymous,
@@ -73,8 +73,8 @@ InstanceDescriptor make_instance_descriptor(const ServiceContext& services, cons
 // Evidence counts only from a caller who gets the content.
 bool counts_as_instance(const Requester& requester, const view::PackedRelease& release, bool waits) {
   if (!can_read_content(requester.caller, release)) return false;
-  if (!requester.maybe_tool) return true;
-  const AddressParts parts = split_address(release.address());
+  if (!requester.is_possibly_tool) return true;
+  const ConfigAddressParts parts = split_config_address(release.address());
   return requester.caller.kind != identity::Caller::Kind::user &&
          (waits || !requester.caller.has_permission(Permission::publish, parts.environment, parts.application));
 }
@@ -93,29 +93,29 @@ std::string sanitize_reason(std::string_view reason) {
 
 }  // namespace
 
-void assign_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested) {
+void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested_application) {
   if (const std::string_view key_application = caller.sole_application(); !key_application.empty()) {
     instance.application = key_application;
-  } else if (!requested.empty() && requested != caller.shared_application && validate_name(requested, "application")) {
-    instance.application = requested;
+  } else if (!requested_application.empty() && requested_application != caller.shared_application && validate_name(requested_application, "application")) {
+    instance.application = requested_application;
   }
 }
 
 bool can_read_content(const identity::Caller& caller, const view::PackedRelease& release) {
-  const AddressParts parts = split_address(release.address());
+  const ConfigAddressParts parts = split_config_address(release.address());
   return caller.has_permission(Permission::read, parts.environment, parts.application) &&
          (!release.secret() ||
           (caller.kind != identity::Caller::Kind::anonymous && can_reveal(caller, ConfigAddress::from_parts(parts))));
 }
 
-void record_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read) {
+void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read) {
   const view::PackedRelease* const published = services.view.find_packed(release.address_text);
   if (services.instances == nullptr || published == nullptr || !counts_as_instance(requester, *published, false)) return;
-  DeliveredContent content = resolve_content(*published, requester.instance);
+  DeliveredContent content = resolve_delivered_content(*published, requester.instance);
   if (content.revision != release.revision || published->deleted()) {  // it has changed since the request began
     content = {.release_number = release.number,
                .revision = release.revision,
-               .id = content_id(release),
+               .content_id = content_id(release),
                .gray_name = release.gray_name,
                .is_secret = release.secret || release.revealed_copy != nullptr || release.is_revealed};
   }
@@ -123,13 +123,13 @@ void record_read(ServiceContext& services, const Requester& requester, const Rel
                                request_stamp(services));
 }
 
-void record_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read) {
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read) {
   if (services.instances == nullptr || addresses.empty()) return;
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   for (const std::string& address : addresses) {
     const view::PackedRelease* const published = services.view.find_packed(address);
     if (published == nullptr || published->deleted() || !counts_as_instance(requester, *published, false)) continue;
-    services.instances->record_read(descriptor, address, resolve_content(*published, requester.instance), is_cold_read,
+    services.instances->record_read(descriptor, address, resolve_delivered_content(*published, requester.instance), is_cold_read,
                                  request_stamp(services));
   }
 }
@@ -175,7 +175,7 @@ InstanceWait::~InstanceWait() = default;
 InstanceWait::InstanceWait(InstanceWait&&) noexcept = default;
 InstanceWait& InstanceWait::operator=(InstanceWait&&) noexcept = default;
 
-void InstanceWait::acquire(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
+void InstanceWait::acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
                         PollRequest poll) {
   if (!state_) state_ = std::make_unique<State>(services);
   auto& handles = state_->handles;
@@ -185,24 +185,24 @@ void InstanceWait::acquire(ServiceContext& services, const InstanceDescriptor& d
   if (handle.entry != nullptr) handles.push_back(handle);
 }
 
-void InstanceWait::add(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll) {
+void InstanceWait::track(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll) {
   const view::PackedRelease* const release = services.view.find_packed(address);
   if (services.instances != nullptr && release != nullptr &&
       counts_as_instance(requester, *release, poll.kind != PollRequest::Kind::immediate))
-    acquire(services, make_instance_descriptor(services, requester), release, poll);
+    acquire_handle(services, make_instance_descriptor(services, requester), release, poll);
 }
 
-void InstanceWait::add(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
+void InstanceWait::track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
                        PollRequest::Kind kind) {
-  if (services.instances == nullptr || (requester.maybe_tool && requester.caller.kind == identity::Caller::Kind::user))
+  if (services.instances == nullptr || (requester.is_possibly_tool && requester.caller.kind == identity::Caller::Kind::user))
     return;
   const InstanceDescriptor descriptor = make_instance_descriptor(services, requester);
   const auto add_config = [&](std::string_view address, Revision after) {
     const view::PackedRelease* const release = services.view.find_packed(address);
     if (release != nullptr && counts_as_instance(requester, *release, kind != PollRequest::Kind::immediate))
-      acquire(services, descriptor, release, {.kind = kind, .known_revision = after});
+      acquire_handle(services, descriptor, release, {.kind = kind, .known_revision = after});
   };
-  if (requester.reads_directories) acquire(services, descriptor, nullptr, {.kind = kind});
+  if (requester.reads_directories) acquire_handle(services, descriptor, nullptr, {.kind = kind});
   std::size_t directories = 0;
   for (const view::WatchKey& watch_key : watch_keys) {
     if (state_ && state_->handles.size() >= kMaxConfigsPerWait) break;
@@ -215,7 +215,7 @@ void InstanceWait::add(ServiceContext& services, const Requester& requester, std
   }
 }
 
-void InstanceWait::set_pending(bool is_pending) {
+void InstanceWait::set_response_pending(bool is_pending) {
   if (state_) state_->is_pending = is_pending;
 }
 
@@ -237,11 +237,11 @@ void InstanceWait::record_notification(std::string_view address) {
   record_event(address, &InstanceRegistry::record_notification);
 }
 
-std::optional<Timestamp> InstanceWait::unread_since(bool include_first) const {
+std::optional<Timestamp> InstanceWait::notification_unread_since(bool include_initial_content) const {
   std::optional<Timestamp> latest;
   if (!state_) return latest;
   for (const InstanceRegistry::Handle handle : state_->handles)
-    latest = std::max(latest, state_->services.instances->unread_since(handle, include_first));
+    latest = std::max(latest, state_->services.instances->notification_unread_since(handle, include_initial_content));
   return latest;
 }
 
@@ -253,7 +253,7 @@ std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
   for (const InstanceRegistry::Handle handle : state_->handles) {
     const std::string_view address = InstanceRegistry::config_address(handle);
     const view::PackedRelease* const release =
-        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config(handle)) : services.view.find_packed(address);
+        address == kAnyDirectory ? services.view.find_packed(services.instances->canary_config_address(handle)) : services.view.find_packed(address);
     if (release != nullptr) latest = std::max(latest, services.instances->canary_started_at(handle, *release, now));
   }
   if (!latest) return std::nullopt;
@@ -263,7 +263,7 @@ std::optional<std::chrono::milliseconds> InstanceWait::max_duration() const {
 
 // --- reports ---
 
-Result<> report_instance(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                          const contract::InstanceReport& report) {
   for (const contract::ReportedConfig& config : report.configs) {
     TRY(const ConfigAddress address, ConfigAddress::parse(config.address));

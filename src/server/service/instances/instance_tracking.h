@@ -34,16 +34,16 @@ struct Requester {
   InstanceIdentity instance{};
   // It names no instance, and uses a protocol that tools use too. Then a user is none, and neither is a publisher that
   // does not wait.
-  bool maybe_tool = false;
+  bool is_possibly_tool = false;
   bool reads_directories = false;          // see ClientTraits
   bool polls_without_ip = false;  // see ClientTraits::poll_ip
   RequestedNames requested_names{};
 };
 
-// Gives the instance its application: the only one of its access key, otherwise `requested`, which is from its request, if
+// Gives the instance its application: the only one of its access key, otherwise `requested_application`, which is from its request, if
 // that is a valid name and not the shared application. Without both, it keeps that of its label.
-void assign_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested = {});
-// Tells the instances apart that share a credential, for should_record_read().
+void assign_instance_application(InstanceIdentity& instance, const identity::Caller& caller, std::string_view requested_application = {});
+// Tells the instances apart that share a credential, for should_record_instance_read().
 inline std::uint64_t hash_instance(const InstanceIdentity& instance) {
   return instance.ring_position ^ std::hash<std::string>()(instance.application);
 }
@@ -54,21 +54,21 @@ bool can_read_content(const identity::Caller& caller, const view::PackedRelease&
 inline std::uint64_t get_reader_id(const RequestContext& ctx) {
   return ctx.session ? ctx.session->id : 0;
 }
-// Whether record_read() is due: it need not be called more than once a second for the same arguments. `reader_id`: the
+// Whether record_instance_read() is due: it need not be called more than once a second for the same arguments. `reader_id`: the
 // ID of its session or connection. `instance_hash`: a hash of the instance.
-inline bool should_record_read(ServiceContext& services, std::uint64_t reader_id, std::uint64_t instance_hash, std::string_view address,
+inline bool should_record_instance_read(ServiceContext& services, std::uint64_t reader_id, std::uint64_t instance_hash, std::string_view address,
                         Revision revision, Timestamp now) {
   return services.instances != nullptr &&
-         services.recent_reads.should_record({.reader_id = reader_id,
+         services.read_deduplicator.should_record({.reader_id = reader_id,
                                       .subject_hash = std::hash<std::string_view>()(address) ^ instance_hash,
                                       .revision = revision,
                                       .abort_count = services.instances->abort_count()},
                                      now);
 }
 // The instance gets `release`. `is_cold_read`: the request names no content that it has.
-void record_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read);
+void record_instance_read(ServiceContext& services, const Requester& requester, const Release& release, bool is_cold_read);
 // The same for the present contents of these configs.
-void record_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read);
+void record_instance_reads(ServiceContext& services, const Requester& requester, std::span<const std::string> addresses, bool is_cold_read);
 // The keys of the configs of which the reader of a folder is an instance.
 std::vector<std::string> list_tracked_configs(const ServiceContext& services, const identity::Caller& caller,
                                            std::string_view prefix);
@@ -83,28 +83,28 @@ class InstanceWait {
   InstanceWait& operator=(InstanceWait&&) noexcept;
 
   // Adds a config, if it exists or has existed, and the caller may read it.
-  void add(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll);
+  void track(ServiceContext& services, const Requester& requester, std::string_view address, PollRequest poll);
   // Adds the configs of keys and prefixes.
-  void add(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
+  void track(ServiceContext& services, const Requester& requester, std::span<const view::WatchKey> watch_keys,
            PollRequest::Kind kind);
   bool empty() const { return state_ == nullptr; }
 
   // While it is true, the instance expects an answer. So the destructor then notes that the client has broken the wait
   // off, unless the node stops.
-  void set_pending(bool is_pending);
+  void set_response_pending(bool is_pending);
   // The instance has the present content of this one of its configs.
   void record_delivery(std::string_view address);
   // The instance is told of it, and will not name it in another request: this wait stays open.
   void record_notification(std::string_view address);
-  // See InstanceRegistry::unread_since(); the latest of its configs.
-  std::optional<Timestamp> unread_since(bool include_first) const;
+  // See InstanceRegistry::notification_unread_since(); the latest of its configs.
+  std::optional<Timestamp> notification_unread_since(bool include_initial_content) const;
   // How long it may stay open from now on, if the instance is the first to try a gray release. Only a new request
   // proves that it lives: a proxy can keep the wait of a client open that has ended.
   std::optional<std::chrono::milliseconds> max_duration() const;
 
  private:
   struct State;
-  void acquire(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
+  void acquire_handle(ServiceContext& services, const InstanceDescriptor& descriptor, const view::PackedRelease* release,
             PollRequest poll);
   void record_event(std::string_view address, void (InstanceRegistry::*method)(InstanceRegistry::Handle, const view::PackedRelease&, Timestamp));
 
@@ -112,7 +112,7 @@ class InstanceWait {
 };
 
 // Requires the permission to read each config. Configs that do not exist are ignored.
-Result<> report_instance(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
+Result<> record_instance_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
                          const contract::InstanceReport& report);
 
 }  // namespace cc::service

@@ -13,18 +13,18 @@
 namespace cc::service {
 namespace {
 
-std::vector<std::string> global_key_patterns(const std::vector<EnvironmentKeys>& entries) {
-  const auto it = std::ranges::find(entries, std::string(), &EnvironmentKeys::application);
+std::vector<std::string> global_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries) {
+  const auto it = std::ranges::find(entries, std::string(), &EnvironmentKeyPatterns::application);
   return it != entries.end() ? it->patterns : std::vector<std::string>();
 }
 
 Task<Result<EnvironmentKeysResponse>> find_environment_keys(ServiceContext& services, const RequestContext& ctx) {
-  CO_TRY(std::vector<EnvironmentKeys> entries,
+  CO_TRY(std::vector<EnvironmentKeyPatterns> entries,
          co_await query_state(services, ctx, WorkKind::query,
                               [](const state::Queries& queries) { return queries.list_environment_keys(); }));
   EnvironmentKeysResponse found{.patterns = global_key_patterns(entries),
                            .is_default = entries.empty() || !entries.front().application.empty()};
-  for (EnvironmentKeys& entry : entries) {
+  for (EnvironmentKeyPatterns& entry : entries) {
     if (!entry.application.empty() && ctx.caller->has_permission_anywhere(Permission::read, "", entry.application))
       found.applications.push_back(std::move(entry));
   }
@@ -33,9 +33,9 @@ Task<Result<EnvironmentKeysResponse>> find_environment_keys(ServiceContext& serv
 
 }  // namespace
 
-std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeys>& entries, const std::string& application) {
+std::vector<std::string> application_key_patterns(const std::vector<EnvironmentKeyPatterns>& entries, const std::string& application) {
   std::vector<std::string> patterns = global_key_patterns(entries);
-  const auto it = std::ranges::find(entries, application, &EnvironmentKeys::application);
+  const auto it = std::ranges::find(entries, application, &EnvironmentKeyPatterns::application);
   if (!application.empty() && it != entries.end())
     patterns.insert(patterns.end(), it->patterns.begin(), it->patterns.end());
   return patterns;
@@ -47,8 +47,8 @@ Task<Result<EnvironmentKeysResponse>> read_environment_keys(ServiceContext& serv
 }
 
 Task<Result<PutResult<EnvironmentKeysResponse>>> put_environment_keys(ServiceContext& services, const RequestContext& ctx,
-                                                                 contract::PutEnvironmentKeysRequest change) {
-  auto& [application, patterns] = change;
+                                                                 contract::PutEnvironmentKeysRequest request) {
+  auto& [application, patterns] = request;
   CO_TRYV(authorize(services, ctx, Permission::manage_applications, AuditAction::environment_keys_update,
                     application.empty() ? "*" : application, "", application));
   if (patterns) CO_TRYV(validate_key_patterns(*patterns));

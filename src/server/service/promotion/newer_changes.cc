@@ -40,7 +40,7 @@ std::map<std::string, ReleaseInfo> find_last_key_changes(const RequestContext& c
 contract::TargetChange to_target_change(const ReleaseInfo& release) {
   return {.release_number = release.number,
           .author = release.author,
-          .time = release.time,
+          .time = release.published_at,
           .emergency = !release.emergency_reason.empty()};
 }
 

@@ -26,7 +26,7 @@ namespace cc::service {
 namespace {
 
 Result<> validate_promotion(const PromotionScope& from, const PromotionRequest& request) {
-  if (from.parts.environment == request.to) {
+  if (from.partial_address.environment == request.to) {
     return fail(errors::PromotionToSameEnvironment{.environment = request.to});
   }
   for (const auto* patterns : {&request.keys, &request.overwrite_keys, &request.keep_keys})
@@ -52,13 +52,13 @@ log::Command make_promote_command(const ServiceContext& services, const Promotio
     if (!request.force) to_proto(ExpectedRevision(planned.draft_revision), *draft.mutable_expected());
     item.set_source_environment(planned.source.to_string());
     item.set_source_release(planned.source_release);
-    item.set_secret(planned.secret);
+    item.set_secret(planned.is_secret);
   }
   return command;
 }
 
 // Of the releases and patterns that a promotion is computed from. Contents are left out, because they may be secret.
-std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentKeys>& keys) {
+std::string promotion_fingerprint(const PromotionResult& promotion, const std::vector<EnvironmentKeyPatterns>& keys) {
   std::string inputs;
   for (const PromotedConfig& config : promotion.configs) {
     inputs += fmt::format("{} {} {} {}\n{}\n", config.address.to_string(), config.source_release.value_or(0),
@@ -80,7 +80,7 @@ Result<> check_complete(const PromotionResult& promotion, const PromotionRequest
 Result<> check_foreign_drafts(const RequestContext& ctx, const PromotionResult& promotion) {
   for (const PromotedConfig& config : promotion.configs) {
     if (!config.draft || ctx.caller->matches_actor(config.draft->author) || !config.has_changes()) continue;
-    const std::string time = format_time(config.draft->time);
+    const std::string time = format_timestamp(config.draft->time);
     return fail(
         errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.address.to_string(), .time = time},
         boost::json::serialize(boost::json::object{{"key", config.address.to_string()},
@@ -100,7 +100,7 @@ Result<> check_ready(const RequestContext& ctx, const PromotionResult& promotion
 Task<Result<>> save_drafts(ServiceContext& services, const RequestContext& ctx, const PromotionRequest& request, PromotionResult& promotion) {
   if (promotion.contents.empty()) co_return Result<>{};
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     outcome = co_await propose(services, ctx, make_promote_command(services, request, promotion.contents));
   } while (co_await retry.should_retry(services, ctx, outcome));
@@ -129,7 +129,7 @@ ChangeRequestUpdate make_promotion_update(const contract::PromotionChangeRequest
       config.content = planned.content;
       config.format = planned.format;
       config.allow_empty = true;
-      if (planned.secret) config.secret = true;
+      if (planned.is_secret) config.secret = true;
     }
     change.configs.push_back(std::move(config));
   }
@@ -172,8 +172,8 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
   CO_TRY(const PromotionScope from, parse_promotion_scope(request.from, services.limits));
   CO_TRYV(validate_name(request.to, "environment", services.limits.max_name_bytes));
   const std::string target = replace_environment(request.to, from.prefix);
-  const std::string& application = from.parts.application;
-  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, from.prefix, from.parts.environment,
+  const std::string& application = from.partial_address.application;
+  CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, from.prefix, from.partial_address.environment,
                     application));
   CO_TRYV(authorize(services, ctx, Permission::read, AuditAction::config_promote, target, request.to, application));
   // A team that owns shared configs may promote only those.
@@ -220,7 +220,7 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
   co_return promotion;
 }
 
-Task<Result<PromotionResult>> promote(ServiceContext& services, const RequestContext& ctx, PromotionRequest request) {
+Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx, PromotionRequest request) {
   CO_TRY(PromotionResult promotion, co_await plan_promotion(services, ctx, request));
   const auto ready = check_ready(ctx, promotion, request);
   if (!ready && ctx.dry_run) {

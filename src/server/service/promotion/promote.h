@@ -29,7 +29,7 @@ struct PlannedContent {
   Format format = Format::text;
   std::string content;
   ReleaseNumber base_release = 0;  // the version in the target on which the content is based; 0: none
-  bool secret = false;
+  bool is_secret = false;
   Revision draft_revision = 0;  // revision of the existing draft; 0: none
 };
 
@@ -46,6 +46,6 @@ Task<Result<PromotionResult>> plan_promotion(ServiceContext& services, const Req
 //
 // With PromotionRequest::change_request, no drafts are saved if the change request would be refused. Without any config
 // in it, no change request is opened.
-Task<Result<PromotionResult>> promote(ServiceContext& services, const RequestContext& ctx, PromotionRequest request);
+Task<Result<PromotionResult>> promote_configs(ServiceContext& services, const RequestContext& ctx, PromotionRequest request);
 
 }  // namespace cc::service

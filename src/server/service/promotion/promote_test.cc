@@ -23,11 +23,11 @@ class Promote : public testing::Test {
   }
   void put(const ConfigAddress& address, const std::string& content, std::optional<bool> secret = {}) {
     const auto done =
-        node.run(publish(node.context(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
+        node.run(publish(node.services(), node.admin_context(), {.address = address, .content = content, .secret = secret}));
     EXPECT_TRUE(done) << done.error().message;
   }
   Result<PromotionResult> plan(PromotionRequest request = {.from = "dev/shop", .to = "prod"}) {
-    return node.run(plan_promotion(node.context(), node.admin_context(), request));
+    return node.run(plan_promotion(node.services(), node.admin_context(), request));
   }
 
   TestNode node;
@@ -41,7 +41,7 @@ TEST_F(Promote, PlansWithTheRevisionsThatACommitNeeds) {
   EXPECT_EQ(content.content, "pool: 20\ndb.url: prod\n");
   EXPECT_EQ(content.format, Format::yaml);
   EXPECT_EQ(content.base_release, 1u);
-  EXPECT_FALSE(content.secret);
+  EXPECT_FALSE(content.is_secret);
   EXPECT_THAT(planned.configs.front().retained_keys, ElementsAre("db.url"));
   EXPECT_FALSE(planned.saved);
 }
@@ -50,19 +50,19 @@ TEST_F(Promote, SavesNothingInADryRunAndReturnsMissingKeys) {
   put(kPromotedFrom, "pool: 20\ndb.url: dev\ndb.password: x\n");
   RequestContext ctx = node.admin_context();
   ctx.dry_run = true;
-  const auto planned = node.run(promote(node.context(), ctx, {.from = "dev/shop", .to = "prod"}));
+  const auto planned = node.run(promote_configs(node.services(), ctx, {.from = "dev/shop", .to = "prod"}));
   ASSERT_TRUE(planned) << planned.error().message;
   EXPECT_THAT(planned->configs.front().missing, ElementsAre("db.password"));
   EXPECT_EQ(planned->rejection->code, Code::invalid_argument);
   const PromotionRequest complete{.from = "dev/shop", .to = "prod", .values = {{"db.password", std::string("y")}}};
-  EXPECT_FALSE(node.run(promote(node.context(), ctx, complete))->saved);
-  EXPECT_EQ(node.run(read_draft(node.context(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
+  EXPECT_FALSE(node.run(promote_configs(node.services(), ctx, complete))->saved);
+  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
 }
 
 TEST_F(Promote, TakesValuesOfTheEnvironmentFromThePublishedConfigAndNotFromAnEarlierDraft) {
   for (const std::optional<std::string>& value : {std::optional<std::string>("typo"), std::optional<std::string>()}) {
     const PromotionRequest earlier{.from = "dev/shop", .to = "prod", .values = {{"db.url", value}}};
-    ASSERT_TRUE(node.run(promote(node.context(), node.admin_context(), earlier)));
+    ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), earlier)));
     const PromotionResult planned = plan().value();
     ASSERT_EQ(planned.contents.size(), 1u);
     EXPECT_EQ(planned.contents.front().content, "pool: 20\ndb.url: prod\n");
@@ -73,7 +73,7 @@ TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
   put({"dev", "shop", "default", "new.yaml"}, "db.url: dev\n");
   const PromotionRequest first{
       .from = "dev/shop/default/new.yaml", .to = "prod", .values = {{"db.url", std::string("given")}}};
-  ASSERT_TRUE(node.run(promote(node.context(), node.admin_context(), first)));
+  ASSERT_TRUE(node.run(promote_configs(node.services(), node.admin_context(), first)));
   const PromotionResult planned = plan({.from = "dev/shop/default/new.yaml", .to = "prod"}).value();
   ASSERT_EQ(planned.contents.size(), 1u);
   EXPECT_EQ(planned.contents.front().content, "db.url: given\n");
@@ -82,65 +82,65 @@ TEST_F(Promote, KeepsTheGivenValuesOfANewConfig) {
 TEST_F(Promote, SavesNoDraftsIfTheirChangeRequestWouldBeRefused) {
   const auto propose = [&](std::string title) {
     return node.run(
-        promote(node.context(), node.admin_context(),
+        promote_configs(node.services(), node.admin_context(),
                 {.from = "dev/shop",
                  .to = "prod",
                  .change_request = contract::PromotionChangeRequest{.edit = {.title = std::move(title)}}}));
   };
   EXPECT_EQ(propose(std::string(300, 'x')).error().code, Code::invalid_argument);
-  EXPECT_EQ(node.run(read_draft(node.context(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
+  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
 
   const auto proposed = propose("Release 2.1");
   ASSERT_TRUE(proposed) << proposed.error().message;
   EXPECT_EQ(proposed->change_request.value().number, 1u);
   EXPECT_EQ(node.queries().get_change_request(1)->configs.at(0).content, "pool: 20\ndb.url: prod\n");
-  EXPECT_TRUE(node.run(read_draft(node.context(), node.admin_context(), kPromotedTo)));
+  EXPECT_TRUE(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)));
 }
 
 TEST_F(Promote, UpdatesItsChangeRequestWhoseDraftsAreRemovedWhenItIsPublished) {
   for (const std::uint64_t number : {0u, 1u}) {
-    const auto proposed = node.run(promote(
-        node.context(), node.admin_context(),
+    const auto proposed = node.run(promote_configs(
+        node.services(), node.admin_context(),
         {.from = "dev/shop",
          .to = "prod",
          .change_request = contract::PromotionChangeRequest{.number = number, .edit = {.title = "Release 2.1"}}}));
     ASSERT_TRUE(proposed) << proposed.error().message;
     EXPECT_EQ(proposed->change_request.value().number, 1u);
   }
-  const auto published = node.run(publish_change_request(node.context(), node.admin_context(), {.number = 1}));
+  const auto published = node.run(publish_change_request(node.services(), node.admin_context(), {.number = 1}));
   ASSERT_TRUE(published) << published.error().message;
-  EXPECT_EQ(node.run(read_draft(node.context(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
+  EXPECT_EQ(node.run(read_draft(node.services(), node.admin_context(), kPromotedTo)).error().code, Code::not_found);
 }
 
 TEST_F(Promote, KeepsAnInvalidDraft) {
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kPromotedTo, .content = "a: [\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "a: [\n"})));
   EXPECT_EQ(plan().error().code, Code::conflict);
   EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .force = true})->contents.size(), 1u);
 }
 
 TEST_F(Promote, CreatesADraftFromTheVersionOfItsKeys) {
   const auto promoted =
-      node.run(promote(node.context(), node.admin_context(), {.from = "dev/shop", .to = "prod", .keys = {"pool"}}));
+      node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod", .keys = {"pool"}}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   EXPECT_EQ(plan({.from = "dev/shop", .to = "prod", .keys = {"pool"}})->contents.front().base_release, 1u);
-  const auto published = node.run(publish_draft(node.context(), node.admin_context(), {.address = kPromotedTo}));
+  const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
   EXPECT_EQ(published.error().code, Code::conflict) << "it would undo version 2";
 }
 
 TEST_F(Promote, ReplacesAnOlderDraftWithAWholeConfigThatCanBePublished) {
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
   put(kPromotedTo, "pool: 11\ndb.url: new\n");
-  const auto promoted = node.run(promote(node.context(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
+  const auto promoted = node.run(promote_configs(node.services(), node.admin_context(), {.from = "dev/shop", .to = "prod"}));
   ASSERT_TRUE(promoted) << promoted.error().message;
   EXPECT_EQ(promoted->contents.front().content, "pool: 20\ndb.url: new\n");
-  const auto published = node.run(publish_draft(node.context(), node.admin_context(), {.address = kPromotedTo}));
+  const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kPromotedTo}));
   ASSERT_TRUE(published) << published.error().message;
   EXPECT_EQ(node.view().find(kPromotedTo.to_string())->number, 3u);
 }
 
 TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
-  ASSERT_TRUE(node.run(save_draft(node.context(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
+  ASSERT_TRUE(node.run(save_draft(node.services(), node.admin_context(), {.address = kPromotedTo, .content = "pool: 12\n"})));
   put(kPromotedTo, "pool: 11\ndb.url: prod\n");
   const PromotionRequest forced{.from = "dev/shop", .to = "prod", .keys = {"pool"}, .force = true};
   EXPECT_EQ(plan(forced)->contents.front().base_release, 2u);
@@ -150,7 +150,7 @@ TEST_F(Promote, ReplacesAnOlderDraftWithSelectedKeysOnlyWithForce) {
 TEST_F(Promote, RejectsSelectedKeysBetweenTwoFormats) {
   const ConfigAddress from{"dev", "shop", "default", "a.conf"}, to{"prod", "shop", "default", "a.conf"};
   const auto publish_as = [&](const ConfigAddress& address, const std::string& content, Format format) {
-    ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = address, .content = content, .format = format})));
+    ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = address, .content = content, .format = format})));
   };
   publish_as(from, "a: 1\n", Format::yaml);
   publish_as(to, "a=2\n", Format::properties);

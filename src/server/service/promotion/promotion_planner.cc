@@ -26,7 +26,7 @@ namespace {
 // Whether the key, or a list that contains it, is one of `keys`.
 bool contains_key_or_parent(const std::set<std::string>& keys, const std::string& key) {
   const std::string document = key.substr(std::min(key.rfind(" (document "), key.size()));
-  return keys.contains(key) || std::ranges::any_of(find_list_indexes(key), [&](std::size_t offset) {
+  return keys.contains(key) || std::ranges::any_of(find_list_index_offsets(key), [&](std::size_t offset) {
            return keys.contains(key.substr(0, offset) + document);
          });
 }
@@ -80,16 +80,16 @@ Result<std::vector<contract::PromotedKey>> promoted_rows(const PromotedConfig& c
   const std::string& name = config.address.name;
   if (!(can_flatten(old_format) && can_flatten(new_format)) &&
       (is_one_value || config.secret || is_credential_file(name, before) || is_credential_file(name, after))) {
-    rows.push_back({name, std::string(kMask), std::string(kMask)});
+    rows.push_back({name, std::string(kSecretMask), std::string(kSecretMask)});
     return rows;
   }
   const PromotionRules rules{.environment_specific_keys = specific, .source_environment = config.source_address.environment, .target_environment = config.address.environment};
-  auto changed = diff_keys(old_format, before, new_format, after, deadline, kMask, rules.name_normalizer());
+  auto changed = diff_keys(old_format, before, new_format, after, deadline, kSecretMask, rules.name_normalizer());
   if (!changed) return fail(errors::PromotionTimeout{});
   for (ChangedKey& row : *changed) {
     const bool moved = row.kind == ChangedKey::Kind::moved;
     for (std::optional<std::string>* value : {&row.before, &row.after})
-      if (*value && config.secret && !moved) *value = std::string(kMask);
+      if (*value && config.secret && !moved) *value = std::string(kSecretMask);
     if (config.secret) row.item_name.clear();
     rows.push_back({.key = row.key, .before = row.before, .after = row.after, .item_name = row.item_name, .moved = moved});
   }
@@ -107,7 +107,7 @@ Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries
     return {};
   }
   TRYV(draft);
-  TRY(job.draft, reveal_draft(keyring, ctx, *std::move(draft), job.policy.secret));
+  TRY(job.draft, reveal_draft(keyring, ctx, *std::move(draft), job.policy.is_secret));
   return {};
 }
 
@@ -116,7 +116,7 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promot
     return fail(errors::PromotionTimeout{});
   }
   PromotedConfig config{.source_address = job.source_address, .address = job.target_address, .secret = job.is_secret_in_target()};
-  if (job.draft) config.draft = contract::TargetDraft{job.draft->author, job.draft->revision, job.draft->time};
+  if (job.draft) config.draft = contract::TargetDraft{job.draft->author, job.draft->revision, job.draft->saved_at};
   const ReleasePtr target = job.target ? job.target->unpack() : nullptr;
   if (target) config.target_release = target->number;
   if (!job.source) {
@@ -130,17 +130,17 @@ Result<> PromotionPlanner::plan(const PromotionJob& job, PromotionResult& promot
   if (!selected_keys_.empty() && !can_flatten(source->format)) return {};
   const bool is_hidden = is_hidden_from_caller(ctx_, *source) || (job.is_secret_in_target() && !job.can_reveal_target);
   // With access to the values of the source only, the caller could compare guesses with the values of the target.
-  const bool hides_values = !is_hidden && keyring_ != nullptr && !(job.can_reveal_source && job.can_reveal_target) &&
+  const bool hide_values = !is_hidden && keyring_ != nullptr && !(job.can_reveal_source && job.can_reveal_target) &&
                             encryption::has_encrypted_values(reveal_content(ctx_, *source));
-  if (is_hidden || (hides_values && !can_flatten(source->format))) {
+  if (is_hidden || (hide_values && !can_flatten(source->format))) {
     config.result = PromotionOutcome::hidden;
     promotion.configs.push_back(std::move(config));
-    has_hidden_ = true;
+    has_hidden_configs_ = true;
     return {};
   }
   // Only now: whether a hidden config has a selected key must not change the response.
   if (!selected_keys_.empty() && !has_selected_key(*source, target)) return {};
-  auto planned = plan_text(job, *source, target, hides_values, config, promotion);
+  auto planned = plan_text(job, *source, target, hide_values, config, promotion);
   if (!planned) return fail(std::move(planned).error().with_context(job.target_address.to_string()));
   if (*planned) TRYV(compare_with_target(target, **planned, config));
   if (config.result != PromotionOutcome::unchanged && !source->encrypted_data_key.empty())
@@ -155,7 +155,7 @@ Result<> PromotionPlanner::check_all_keys_matched() const {
   for (std::size_t i = 0; i < request_.keys.size(); ++i) {
     if (matched_keys_.contains(i) || request_.keys[i].starts_with('!')) continue;
     const std::string& key = request_.keys[i];
-    if (has_hidden_) {
+    if (has_hidden_configs_) {
       return fail(errors::PromotionKeyNotVisible{.key = key});
     }
     if (key.contains('*')) return fail(errors::PromotionKeyNotFound{.key = key});
@@ -176,10 +176,10 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
   bool any = false;
   for (const Release* release : {&source, target.get()}) {
     if (release == nullptr || !can_flatten(release->format)) continue;
-    const auto documents = flatten(release->format, reveal_content(ctx_, *release));
+    const auto documents = flatten_config(release->format, reveal_content(ctx_, *release));
     if (!documents) continue;
     for (const FlatDocument& document : *documents) {
-      for (const FlatKey& entry : document.keys) {
+      for (const FlatKeyValue& entry : document.keys) {
         if (!selected_keys_.matches_key_or_list(entry.key)) continue;
         any = true;
         for (std::size_t i = 0; i < request_.keys.size(); ++i)
@@ -194,9 +194,9 @@ bool PromotionPlanner::has_selected_key(const Release& source, const ReleasePtr&
 Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const PromotionJob& job,
                                                                       const ReleasePtr& target) const {
   TargetText text;
-  if (target) text = {.content = reveal_content(ctx_, *target), .format = target->format, .base = target->number};
+  if (target) text = {.content = reveal_content(ctx_, *target), .format = target->format, .base_release = target->number};
   if (!job.draft || !job.is_own_draft) return text;
-  if (auto valid = check_format(job.draft->format, job.draft->content); !valid) {
+  if (auto valid = validate_syntax(job.draft->format, job.draft->content); !valid) {
     if (request_.force) return text;
     return fail(errors::PromotionOwnDraftInvalid{.key = job.target_address.to_string()});
   }
@@ -205,23 +205,23 @@ Result<PromotionPlanner::TargetText> PromotionPlanner::load_target_text(const Pr
   if (selected_keys_.empty() && target) return text;
   // If the draft is older than the published release, it lacks a change of another user. With selected keys, the user
   // compares the two before publishing.
-  const bool is_outdated = job.draft->base_release != text.base;
+  const bool is_outdated = job.draft->base_release != text.base_release;
   if (is_outdated && (selected_keys_.empty() || request_.force)) return text;
-  return TargetText{.content = job.draft->content, .format = job.draft->format, .base = job.draft->base_release};
+  return TargetText{.content = job.draft->content, .format = job.draft->format, .base_release = job.draft->base_release};
 }
 
-PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_secret, bool hides_values) const {
+PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const {
   PromotionRules rules{.environment_specific_keys = environment_keys_,
                        .is_secret = is_secret,
                        .keep_keys = config_patterns(job.target_address, request_.keep_keys),
-                       .take_keys = config_patterns(job.target_address, request_.overwrite_keys),
+                       .overwrite_keys = config_patterns(job.target_address, request_.overwrite_keys),
                        .selected_keys = selected_keys_,
                        .overrides = request_.values,
                        .source_environment = job.source_address.environment,
                        .target_environment = job.target_address.environment,
                        .keep_keys_by_document = patterns_by_document(job.target_address, request_.keep_keys),
-                       .take_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys)};
-  if (hides_values) rules.is_locked = encryption::has_encrypted_values;
+                       .overwrite_keys_by_document = patterns_by_document(job.target_address, request_.overwrite_keys)};
+  if (hide_values) rules.is_value_hidden = encryption::has_encrypted_values;
   for (const auto& [name, value] : request_.values)
     if (std::string key = strip_config_prefix(job.target_address, name); key != name) rules.overrides.insert_or_assign(std::move(key), value);
   rules.encode_override = [this, &job](std::string_view old, std::string value) {
@@ -231,7 +231,7 @@ PromotionRules PromotionPlanner::make_rules(const PromotionJob& job, bool is_sec
   return rules;
 }
 
-void PromotionPlanner::mark_used(const ConfigAddress& address, const TextPromotionResult& promoted) {
+void PromotionPlanner::mark_rules_used(const ConfigAddress& address, const TextPromotionResult& promoted) {
   for (const auto& [name, unused] : request_.values)
     if (promoted.overridden_keys.contains(strip_config_prefix(address, name))) used_values_.insert(name);
   for (const std::string& text : request_.keep_keys) {
@@ -243,29 +243,29 @@ void PromotionPlanner::mark_used(const ConfigAddress& address, const TextPromoti
 }
 
 Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const PromotionJob& job, const Release& source,
-                                                                  const ReleasePtr& target, bool hides_values,
+                                                                  const ReleasePtr& target, bool hide_values,
                                                                   PromotedConfig& config, PromotionResult& promotion) {
   TRY(TargetText target_text, load_target_text(job, target));
   std::string content = reveal_content(ctx_, source);
-  if (keyring_ != nullptr && !hides_values && encryption::has_encrypted_values(content) &&
-      try_reveal(ctx_, source.address_text, source.number)) {
+  if (keyring_ != nullptr && !hide_values && encryption::has_encrypted_values(content) &&
+      try_reveal_secret(ctx_, source.address_text, source.number)) {
     // The answer tells whether the values of the target are equal.
-    if (target && target->revealed_copy) try_reveal(ctx_, target->address_text, target->number);
-    content = encryption::rescope_values(*keyring_, job.source_address, content, job.target_address, target_text.content.value_or(""));
+    if (target && target->revealed_copy) try_reveal_secret(ctx_, target->address_text, target->number);
+    content = encryption::reencrypt_values_for_target(*keyring_, job.source_address, content, job.target_address, target_text.content.value_or(""));
   }
-  const PromotionRules rules = make_rules(job, config.secret, hides_values);
+  const PromotionRules rules = make_rules(job, config.secret, hide_values);
   if (target_text.content && target_text.format != source.format) TRYV(check_format_change(source, target_text, rules));
   const bool same_format = target_text.content && target_text.format == source.format;
   TRY(TextPromotionResult promoted,
       promote_text(source.format, job.target_address.name, content,
                    same_format ? std::optional<std::string_view>(*target_text.content) : std::nullopt, rules, deadline_));
-  mark_used(job.target_address, promoted);
+  mark_rules_used(job.target_address, promoted);
   if (promoted.is_omitted) return std::nullopt;
   for (std::size_t i = 0; i < promoted.missing_keys.size(); ++i) {
     const std::string& key = promoted.missing_keys[i];
-    const std::string& value = promoted.missing_values[i];
+    const std::string& value = promoted.missing_key_values[i];
     const bool is_secret = config.secret || value == kElidedValue || is_secret_value(key, value);
-    promotion.missing.push_back({job.target_address.to_string(), key, is_secret ? std::string(kMask) : value});
+    promotion.missing.push_back({job.target_address.to_string(), key, is_secret ? std::string(kSecretMask) : value});
   }
   if (target_text.content) {
     const bool is_one_value = promoted.kept_keys == std::vector{job.target_address.name} || promoted.overridden_keys.contains(job.target_address.name);
@@ -279,11 +279,11 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
   config.missing = std::move(promoted.missing_keys);
   TRYV(validate_content_size(limits_, promoted.content, job.target_address.name));
   if (config.missing.empty()) {
-    if (!can_flatten(source.format)) TRYV(check_format(source.format, promoted.content));
+    if (!can_flatten(source.format)) TRYV(validate_syntax(source.format, promoted.content));
     if (keyring_ != nullptr && encryption::has_encrypted_values(promoted.content))
       TRYV(encryption::validate_encrypted_values(*keyring_, job.target_address, source.format, promoted.content));
     ContentPolicy policy = job.policy;
-    policy.secret = config.secret;
+    policy.is_secret = config.secret;
     auto warnings = enforce_content_policy(policy, source.format, promoted.content, deadline_);
     if (warnings) {
       config.warnings = contract::to_warnings(*warnings);
@@ -297,8 +297,8 @@ Result<std::optional<PlannedContent>> PromotionPlanner::plan_text(const Promotio
                         .source_release = source.number,
                         .format = source.format,
                         .content = std::move(promoted.content),
-                        .base_release = target_text.base,
-                        .secret = config.secret,
+                        .base_release = target_text.base_release,
+                        .is_secret = config.secret,
                         .draft_revision = job.draft ? job.draft->revision : 0};
 }
 
@@ -308,7 +308,7 @@ Result<> PromotionPlanner::check_format_change(const Release& source, const Targ
   const std::pair<Format, std::string_view> texts[] = {{source.format, reveal_content(ctx_, source)},
                                                        {target_text.format, *target_text.content}};
   for (const auto& [format, content] : texts) {
-    const auto documents = can_flatten(format) ? flatten(format, content) : Result<FlatDocuments>();
+    const auto documents = can_flatten(format) ? flatten_config(format, content) : Result<FlatDocuments>();
     if (!documents) continue;
     if (!can_flatten(format) && retained_key.empty()) {
       TRY(const TextPromotionResult alone, promote_text(format, source.address.name, content, std::nullopt, rules, deadline_));
@@ -331,7 +331,7 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
   const std::string_view before = target ? std::string_view(reveal_content(ctx_, *target)) : "";
   if (!target) {
     config.result = PromotionOutcome::created;
-  } else if (before == planned.content && target->format == planned.format && target->secret == planned.secret) {
+  } else if (before == planned.content && target->format == planned.format && target->secret == planned.is_secret) {
     config.result = PromotionOutcome::unchanged;
     return {};
   } else {
@@ -344,13 +344,13 @@ Result<> PromotionPlanner::compare_with_target(const ReleasePtr& target, const P
     // A value that is promoted with the names of the target differs from the source, but is not kept.
     std::set<std::pair<std::string_view, std::string_view>> promoted;
     for (const contract::PromotedKey& row : config.keys)
-      if (row.after && *row.after != kMask) promoted.emplace(row.key, *row.after);
+      if (row.after && *row.after != kSecretMask) promoted.emplace(row.key, *row.after);
     std::erase_if(config.retained_values, [&](const contract::PromotedKey& row) {
       return row.before && promoted.contains({row.key, *row.before});
     });
   }
-  if (!request_.with_diff || planned.secret || !config.missing.empty()) return {};
-  config.diff = unified_diff(
+  if (!request_.with_diff || planned.is_secret || !config.missing.empty()) return {};
+  config.diff = format_unified_diff(
       before, planned.content,
       target ? fmt::format("{} (release {})", target->address_text, target->number) : std::string("(nothing published)"),
       planned.target.to_string());

@@ -27,7 +27,7 @@ Result<> read_own_draft(const RequestContext& ctx, const state::Queries& queries
 class PromotionPlanner {
  public:
   PromotionPlanner(const RequestContext& ctx, const PromotionRequest& request, const encryption::Keyring* keyring,
-                   const Limits& limits, const Deadline& deadline)
+                   const SizeLimits& limits, const Deadline& deadline)
       : ctx_(ctx), request_(request), selected_keys_(request.keys), keyring_(keyring), limits_(limits), deadline_(deadline) {}
 
   // Sets the patterns of environment-specific keys for the following jobs: each application has its own.
@@ -42,7 +42,7 @@ class PromotionPlanner {
   struct TargetText {
     std::optional<std::string> content;
     Format format = Format::text;
-    ReleaseNumber base = 0;
+    ReleaseNumber base_release = 0;
   };
 
   // Whether the config has one of the selected keys, in the source or in the target.
@@ -50,10 +50,10 @@ class PromotionPlanner {
   Result<TargetText> load_target_text(const PromotionJob& job, const ReleasePtr& target) const;
   // nullopt if the user has omitted the config.
   Result<std::optional<PlannedContent>> plan_text(const PromotionJob& job, const Release& source,
-                                                  const ReleasePtr& target, bool hides_values, PromotedConfig& config,
+                                                  const ReleasePtr& target, bool hide_values, PromotedConfig& config,
                                                   PromotionResult& promotion);
-  PromotionRules make_rules(const PromotionJob& job, bool is_secret, bool hides_values) const;
-  void mark_used(const ConfigAddress& address, const TextPromotionResult& promoted);
+  PromotionRules make_rules(const PromotionJob& job, bool is_secret, bool hide_values) const;
+  void mark_rules_used(const ConfigAddress& address, const TextPromotionResult& promoted);
   // With different formats, no content of the target can be kept.
   Result<> check_format_change(const Release& source, const TargetText& target_text, const PromotionRules& rules) const;
   Result<> compare_with_target(const ReleasePtr& target, const PlannedContent& planned, PromotedConfig& config) const;
@@ -62,12 +62,12 @@ class PromotionPlanner {
   const PromotionRequest& request_;
   KeyPatterns environment_keys_, selected_keys_;
   const encryption::Keyring* keyring_;
-  const Limits& limits_;
+  const SizeLimits& limits_;
   const Deadline& deadline_;
   std::set<std::size_t> matched_keys_;  // indexes of the request's keys that were found
   std::set<std::string> used_values_;  // names of its values that were used
   std::set<std::string> matched_keep_patterns_;   // its patterns of `keep` that have selected a key
-  bool has_hidden_ = false;      // a config was left out, because the caller may not see it
+  bool has_hidden_configs_ = false;      // a config was left out, because the caller may not see it
 };
 
 }  // namespace cc::service

@@ -24,41 +24,41 @@ constexpr std::size_t kPromotionPageSize = 1000;
 
 std::vector<view::PackedReleasePtr> list_selected(const ServiceContext& services, const PromotionScope& scope,
                                             const std::string& prefix, const std::vector<std::string>& names) {
-  std::vector<view::PackedReleasePtr> found = list_published(services, prefix);
+  std::vector<view::PackedReleasePtr> found = list_published_configs(services, prefix);
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
-    return (!scope.parts.name.empty() && release->address() != prefix) ||
-           (!names.empty() && std::ranges::find(names, split_address(release->address()).name) == names.end());
+    return (!scope.partial_address.name.empty() && release->address() != prefix) ||
+           (!names.empty() && std::ranges::find(names, split_config_address(release->address()).name) == names.end());
   });
   return found;
 }
 
 }  // namespace
 
-std::vector<view::PackedReleasePtr> list_published(const ServiceContext& services, const std::string& prefix) {
+std::vector<view::PackedReleasePtr> list_published_configs(const ServiceContext& services, const std::string& prefix) {
   std::vector<view::PackedReleasePtr> found;
   for (;;) {
-    const auto page = services.view.list(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
+    const auto page = services.view.list_by_prefix(prefix, found.empty() ? "" : found.back()->address(), kPromotionPageSize);
     if (page.empty()) return found;
     found.insert(found.end(), page.begin(), page.end());
   }
 }
 
-Result<PromotionScope> parse_promotion_scope(const std::string& scope, const Limits& limits) {
+Result<PromotionScope> parse_promotion_scope(const std::string& scope, const SizeLimits& limits) {
   PromotionScope parsed;
   const std::vector<std::string_view> parts = split(scope, '/');
   if (parts.size() >= 4) {
-    TRY(parsed.parts, ConfigAddress::parse(scope));
+    TRY(parsed.partial_address, ConfigAddress::parse(scope));
     parsed.prefix = scope;
     return parsed;
   }
-  parsed.parts.environment = scope.substr(0, scope.find('/'));
-  TRYV(validate_name(parsed.parts.environment, "environment", limits.max_name_bytes));
+  parsed.partial_address.environment = scope.substr(0, scope.find('/'));
+  TRYV(validate_name(parsed.partial_address.environment, "environment", limits.max_name_bytes));
   if (parts.size() >= 2) {
-    parsed.parts.application = parts[1];
+    parsed.partial_address.application = parts[1];
     TRYV(validate_name(parts[1], "application", limits.max_name_bytes));
   }
   if (parts.size() == 3) {
-    parsed.parts.cluster = parts[2];
+    parsed.partial_address.cluster = parts[2];
     TRYV(validate_name(parts[2], "cluster", limits.max_name_bytes));
   }
   parsed.prefix = scope + "/";
@@ -69,54 +69,54 @@ std::string replace_environment(const std::string& environment, std::string_view
   return environment + std::string(address.substr(address.find('/')));
 }
 
-Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& from, const std::string& target_environment) {
+Result<PromotionTargetState> load_target_state(const state::Queries& queries, const PromotionScope& source_scope, const std::string& target_environment) {
   TRY(const auto environments, queries.list_environments());
-  for (const std::string& name : {from.parts.environment, target_environment}) {
+  for (const std::string& name : {source_scope.partial_address.environment, target_environment}) {
     if (std::ranges::find(environments, name, &Environment::name) == environments.end())
       return fail(errors::UnknownEnvironment{.name = name});
   }
-  if (!from.parts.application.empty()) TRYV(queries.get_application(from.parts.application));
+  if (!source_scope.partial_address.application.empty()) TRYV(queries.get_application(source_scope.partial_address.application));
   PromotionTargetState result;
   TRY(result.environment_keys, queries.list_environment_keys());
   const state::ConfigFilter filter{.environment = target_environment,
-                                   .application = from.parts.application,
-                                   .cluster = from.parts.cluster,
-                                   .prefix = {},
-                                   .text = {}};
+                                   .application = source_scope.partial_address.application,
+                                   .cluster = source_scope.partial_address.cluster,
+                                   .name_prefix = {},
+                                   .search_text = {}};
   PageRequest page{.limit = kPromotionPageSize, .cursor = {}};
   do {
     TRY(auto found, queries.list_drafts(filter, page, {}));
     for (Draft& draft : found.items)
       result.drafts.emplace(draft.address, std::move(draft));
-    page.cursor = std::move(found.next);
+    page.cursor = std::move(found.next_cursor);
   } while (!page.cursor.empty());
   return result;
 }
 
 Result<std::map<std::string, PromotionJob>> select_promotion_jobs(const ServiceContext& services, const RequestContext& ctx,
-                                                     const PromotionScope& from, const PromotionRequest& request) {
+                                                     const PromotionScope& source_scope, const PromotionRequest& request) {
   std::map<std::string, PromotionJob> jobs;
   std::uint64_t size = 0;
   const auto find_or_add_job = [&](const view::PackedReleasePtr& release) -> PromotionJob& {
     size += release->content_size();
     const std::string address = replace_environment(request.to, release->address());
     PromotionJob& job = jobs[address];
-    job.target_address = ConfigAddress::from_parts(split_address(address));
+    job.target_address = ConfigAddress::from_parts(split_config_address(address));
     job.source_address = job.target_address;
-    job.source_address.environment = from.parts.environment;
+    job.source_address.environment = source_scope.partial_address.environment;
     return job;
   };
-  for (const view::PackedReleasePtr& release : list_selected(services, from, from.prefix, request.configs))
+  for (const view::PackedReleasePtr& release : list_selected(services, source_scope, source_scope.prefix, request.configs))
     find_or_add_job(release).source = release;
   const bool has_sources = !jobs.empty();
   for (const view::PackedReleasePtr& release :
-       list_selected(services, from, replace_environment(request.to, from.prefix), request.configs)) {
+       list_selected(services, source_scope, replace_environment(request.to, source_scope.prefix), request.configs)) {
     PromotionJob& job = find_or_add_job(release);
     job.target = release;
   }
   if (!has_sources) {
-    if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = from.prefix});
-    return fail(errors::PromotionConfigsNotFound{.place = from.prefix, .names = format_alternatives(request.configs)});
+    if (request.configs.empty()) return fail(errors::PromotionSourceEmpty{.place = source_scope.prefix});
+    return fail(errors::PromotionConfigsNotFound{.place = source_scope.prefix, .names = format_alternatives(request.configs)});
   }
   if (size > services.limits.max_transfer_bytes) {
     return fail(

@@ -4,17 +4,17 @@
 
 namespace cc::service {
 
-std::vector<std::string> cluster_search_order(std::span<const std::string_view> requested) {
+std::vector<std::string> cluster_search_order(std::span<const std::string_view> requested_clusters) {
   std::vector<std::string> clusters;
   const auto add = [&clusters](std::string_view name) {
     if (!name.empty() && std::ranges::find(clusters, name) == clusters.end()) clusters.emplace_back(name);
   };
-  std::ranges::for_each(requested, add);
+  std::ranges::for_each(requested_clusters, add);
   add(kDefaultCluster);
   return clusters;
 }
 
-ReleasePtr find_config(const view::View& view, std::string_view environment, std::string_view application,
+ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
                        std::string_view cluster, std::string_view name, const InstanceIdentity& instance) {
   std::string address;
   address.reserve(environment.size() + application.size() + cluster.size() + name.size() + 3);
@@ -26,7 +26,7 @@ ReleasePtr find_config(const view::View& view, std::string_view environment, std
   return matches ? release : nullptr;
 }
 
-ReleasePtr find_config(const view::View& view, std::string_view environment, std::string_view application,
+ReleasePtr find_config(const view::ConfigView& view, std::string_view environment, std::string_view application,
                        std::span<const std::string> clusters, std::span<const std::string> names,
                        const InstanceIdentity& instance) {
   for (const std::string& cluster : clusters) {

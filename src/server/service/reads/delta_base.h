@@ -26,14 +26,14 @@ bool allows_delta(const ServiceContext& services, const Release& release);
 struct DeltaBaseQuery {
   ConfigAddress address;
   ReleaseNumber release_number = 0;
-  std::function<bool(const Release&)> matches;
+  std::function<bool(const Release&)> predicate;
 };
 
 // Looks at the published release, at what the instance gets, and at what it got before the last change of a gray
 // release. Null if none matches.
-ReleasePtr find_base_in_view(const ServiceContext& services, const InstanceIdentity& instance, const DeltaBaseQuery& query);
+ReleasePtr find_delta_base_in_view(const ServiceContext& services, const InstanceIdentity& instance, const DeltaBaseQuery& query);
 // Looks at that version in the history of this node. Null if it does not match, or cannot be read within a second.
 // Blocks: only for workers.
-ReleasePtr find_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query);
+ReleasePtr find_delta_base_in_history(const SharedDependencies& dependencies, const DeltaBaseQuery& query);
 
 }  // namespace cc::service

@@ -23,9 +23,9 @@ std::size_t flat_config_bytes(const FlatConfig& config) {
   std::size_t bytes =
       sizeof(FlatConfig) + config.release->content.size() + config.documents.size() * sizeof(FlatDocument);
   for (const FlatDocument& document : config.documents) {
-    for (const FlatKeys* keys : {&document.keys, &document.directives, &document.empty_maps}) {
+    for (const FlatKeyValues* keys : {&document.keys, &document.import_directives, &document.empty_maps}) {
       for (const auto& [key, value, type] : *keys)
-        bytes += sizeof(FlatKey) + key.size() + value.size();
+        bytes += sizeof(FlatKeyValue) + key.size() + value.size();
     }
     for (const std::string& expression : document.profile_expressions)
       bytes += sizeof(std::string) + expression.size();
@@ -34,7 +34,7 @@ std::size_t flat_config_bytes(const FlatConfig& config) {
 }
 
 Result<FlatConfigPtr> make_flat_config(WorkerPools& workers, const ReleasePtr& release) {
-  auto documents = flatten(release->format, release->content.unchecked_bytes());
+  auto documents = flatten_config(release->format, release->content.unchecked_bytes());
   if (!documents) return fail(std::move(documents).error().with_context(release->address_text));
   FlatConfig config{.release = release, .documents = *std::move(documents)};
   config.memory_bytes = flat_config_bytes(config);
@@ -49,20 +49,20 @@ Result<FlatConfigPtr> make_flat_config(WorkerPools& workers, const ReleasePtr& r
 
 FlatConfigCache::ParseResultPtr FlatConfigCache::find(std::string_view key, const ReleasePtr& release) {
   const Entry* cached = configs_.find(key);
-  return cached != nullptr && view::is_same_release(cached->release, release) ? cached->config : nullptr;
+  return cached != nullptr && view::is_same_release(cached->release, release) ? cached->parse_result : nullptr;
 }
 
-void FlatConfigCache::store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& config) {
+void FlatConfigCache::store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& parse_result) {
   const Entry* newer = configs_.find(key);
   if (newer != nullptr && newer->release->revision > release->revision) return;
-  configs_.put(key, {.release = release, .config = config},
-               *config ? (**config)->memory_bytes : sizeof(Entry) + release->content.size(),
+  configs_.put(key, {.release = release, .parse_result = parse_result},
+               *parse_result ? (**parse_result)->memory_bytes : sizeof(Entry) + release->content.size(),
                release->address.environment + '/' + release->address.application);
 }
 
 // A request begins only in its owner's turn. Otherwise an owner with a long queue would delay all others who need the
 // same config.
-Task<Result<>> FlatConfigCache::compute_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
+Task<Result<>> FlatConfigCache::parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key,
                                              const ReleasePtr& release, const std::function<void()>& parse,
                                              ParseResultPtr& result) {
   std::optional<ResponseQueueTicket> ticket;
@@ -91,8 +91,8 @@ Task<Result<>> FlatConfigCache::compute_once(ServiceContext& services, const Req
   co_return Result<>{};
 }
 
-Task<Result<FlatConfigPtr>> FlatConfigCache::get(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind) {
-  if (release->requires_reveal() && !try_reveal(ctx, release->address_text, release->number))
+Task<Result<FlatConfigPtr>> FlatConfigCache::get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind) {
+  if (release->requires_reveal() && !try_reveal_secret(ctx, release->address_text, release->number))
     co_return fail(errors::SecretNotOpened{.key = release->address_text});
   const std::string key = has_gray_etag(*release) ? release->address_text + release->etag : release->address_text;
   ParseResultPtr result = find(key, release);
@@ -103,7 +103,7 @@ Task<Result<FlatConfigPtr>> FlatConfigCache::get(ServiceContext& services, const
   if (is_cheap_to_parse(release->content.unchecked_bytes())) {
     CO_TRYV(co_await run_with_cpu_budget(services, ctx, parse));
   } else if (work_kind == WorkKind::read) {
-    CO_TRYV(co_await compute_once(services, ctx, key, release, parse, result));
+    CO_TRYV(co_await parse_once(services, ctx, key, release, parse, result));
     co_return *result;
   } else {
     CO_TRYV(co_await run_worker_job(services, ctx, work_kind, [&](const Deadline&) { parse(); }));

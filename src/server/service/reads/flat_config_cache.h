@@ -31,26 +31,26 @@ using FlatConfigPtr = std::shared_ptr<const FlatConfig>;
 
 class FlatConfigCache {
  public:
-  static constexpr std::size_t kMaxBytes = 32u << 20;
+  static constexpr std::size_t kDefaultMaxBytes = 32u << 20;
 
-  explicit FlatConfigCache(std::size_t max_bytes = kMaxBytes) : configs_(max_bytes) {}
+  explicit FlatConfigCache(std::size_t max_bytes = kDefaultMaxBytes) : configs_(max_bytes) {}
 
   // Parses the config on a worker of type `work_kind`, unless that is quick. With WorkKind::read, it does so once for all
   // concurrent requests; these never wait for other types. exhausted when its keys are too large: see flatten().
   // requires: the release is published, and the caller may read it.
-  Task<Result<FlatConfigPtr>> get(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind = WorkKind::read);
+  Task<Result<FlatConfigPtr>> get_or_parse(ServiceContext& services, const RequestContext& ctx, ReleasePtr release, WorkKind work_kind = WorkKind::read);
 
-  std::size_t bytes() const { return configs_.bytes(); }
+  std::size_t size_bytes() const { return configs_.used_bytes(); }
 
  private:
   using ParseResultPtr = std::shared_ptr<const Result<FlatConfigPtr>>;
   struct Entry {
     ReleasePtr release;
-    ParseResultPtr config;
+    ParseResultPtr parse_result;
   };
   ParseResultPtr find(std::string_view key, const ReleasePtr& release);
-  void store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& config);
-  Task<Result<>> compute_once(ServiceContext& services, const RequestContext& ctx, std::string_view key, const ReleasePtr& release,
+  void store(std::string_view key, const ReleasePtr& release, const ParseResultPtr& parse_result);
+  Task<Result<>> parse_once(ServiceContext& services, const RequestContext& ctx, std::string_view key, const ReleasePtr& release,
                               const std::function<void()>& parse, ParseResultPtr& result);
 
   LruCache<Entry> configs_;  // by key; the newest requested release of each config, and each gray release

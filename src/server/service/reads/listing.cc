@@ -13,8 +13,8 @@ namespace {
 constexpr std::size_t kMaxInlineListing = 16'384;  // a few milliseconds, once after each change
 
 // Equal for callers who may read the same configs below the prefix.
-ResponseKey listing_cache_key(const ServiceContext& services, const identity::Caller& caller, std::string_view prefix) {
-  ResponseKey name(prefix);
+ResponseCacheKey listing_cache_key(const ServiceContext& services, const identity::Caller& caller, std::string_view prefix) {
+  ResponseCacheKey name(prefix);
   if (can_read_prefix(caller, prefix)) return name;
   name.add_parameter("only");
   for (const std::string& readable : readable_prefixes(services.view, caller, prefix))
@@ -22,8 +22,8 @@ ResponseKey listing_cache_key(const ServiceContext& services, const identity::Ca
   return name;
 }
 
-ResponseKey listing_variant(const ServiceContext& services, const RequestContext& ctx, const Listing& listing) {
-  ResponseKey variant;
+ResponseCacheKey listing_variant(const ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing) {
+  ResponseCacheKey variant;
   for (const ConfigAddress& address : listing.secret_scopes)
     variant.add_parameter(can_reveal(*ctx.caller, address) ? "revealed" : "");
   for (const std::string& address : listing.gray_addresses)
@@ -36,10 +36,10 @@ std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& ser
                                                std::vector<view::PackedReleasePtr> releases) {
   std::erase_if(releases, [&](const view::PackedReleasePtr& release) {
     return release->deleted() ||
-           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_address(release->address()))));
+           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
   for (view::PackedReleasePtr& release : releases) {
-    if (release->gray() != nullptr)
+    if (release->gray_releases() != nullptr)
       release = view::PackedRelease::pack(services.view.find(release->address(), ctx.instance));
     if (release->has_encrypted_values()) release = view::PackedRelease::pack(decrypt_values_if_permitted(*ctx.caller, release->unpack()));
   }
@@ -47,95 +47,95 @@ std::vector<view::PackedReleasePtr> resolve_for_caller(const ServiceContext& ser
 }
 
 bool is_in_same_application(const ConfigAddress& address, std::string_view other) {
-  const AddressParts parts = split_address(other);
+  const ConfigAddressParts parts = split_config_address(other);
   return address.environment == parts.environment && address.application == parts.application;
 }
 
 // `readable`: the readable releases and tombstones below the prefix.
-ListingPtr make_listing(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
+ConfigListingPtr make_listing(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix,
                         std::vector<view::PackedReleasePtr> readable) {
-  auto listing = std::make_shared<Listing>();
+  auto listing = std::make_shared<ConfigListing>();
   Revision latest = 0;
   std::size_t published = 0;
   for (const view::PackedReleasePtr& release : readable) {
     latest = std::max(latest, release->last_change_revision());
     if (release->deleted()) continue;
     ++published;
-    if (release->gray() != nullptr) listing->gray_addresses.emplace_back(release->address());
-    const bool can_have_secrets = release->secret() || release->has_encrypted_values() || release->gray() != nullptr;
+    if (release->gray_releases() != nullptr) listing->gray_addresses.emplace_back(release->address());
+    const bool can_have_secrets = release->secret() || release->has_encrypted_values() || release->gray_releases() != nullptr;
     if (can_have_secrets &&
         (listing->secret_scopes.empty() || !is_in_same_application(listing->secret_scopes.back(), release->address())))
-      listing->secret_scopes.push_back(ConfigAddress::from_parts(split_address(release->address())));
+      listing->secret_scopes.push_back(ConfigAddress::from_parts(split_config_address(release->address())));
   }
-  const ResponseKey variant = listing_variant(services, ctx, *listing);
-  listing->variant = variant.name();
+  const ResponseCacheKey variant = listing_variant(services, ctx, *listing);
+  listing->caller_variant_key = variant.name();
   // Each change gives a release or a tombstone a revision that is higher than all before.
   listing->cache_key = listing_cache_key(services, *ctx.caller, prefix);
   listing->cache_key.add_sources(variant).add_version(services.view.load_count()).add_version(latest).add_version(readable.size());
 
   for (const view::PackedReleasePtr& release : resolve_for_caller(services, ctx, std::move(readable))) {
-    ++listing->count;
+    ++listing->config_count;
     listing->content_bytes += release->content_size();
     listing->max_content_bytes = std::max(listing->max_content_bytes, release->content_size());
-    const std::string_view environment = split_address(release->address()).environment;
+    const std::string_view environment = split_config_address(release->address()).environment;
     auto counted = listing->count_by_environment.find(environment);
     if (counted == listing->count_by_environment.end()) counted = listing->count_by_environment.emplace(environment, 0).first;
     ++counted->second;
     if (release->secret() || release->is_revealed())
-      listing->secrets.push_back({.target = std::string(release->address()), .release_number = release->number()});
+      listing->secret_reveals.push_back({.target = std::string(release->address()), .release_number = release->number()});
   }
-  if (!listing->secrets.empty()) listing->cache_key.mark_secret();
+  if (!listing->secret_reveals.empty()) listing->cache_key.mark_secret();
   // Also if there are no other configs: it must not tell whether they exist.
-  listing->filtered = listing->count != published || !can_read_prefix(*ctx.caller, prefix);
+  listing->is_filtered_by_permissions = listing->config_count != published || !can_read_prefix(*ctx.caller, prefix);
   return listing;
 }
 
-std::size_t listing_bytes(const Listing& listing) {
-  std::size_t bytes = sizeof(Listing) + 2 * listing.cache_key.size_bytes() + listing.count_by_environment.size() * kResponseBytesPerItem;
+std::size_t listing_bytes(const ConfigListing& listing) {
+  std::size_t bytes = sizeof(ConfigListing) + 2 * listing.cache_key.size_bytes() + listing.count_by_environment.size() * kResponseBytesPerItem;
   for (const std::string& address : listing.gray_addresses)
     bytes += sizeof(std::string) + address.size();
-  for (const Reveal& secret : listing.secrets)
-    bytes += sizeof(Reveal) + secret.target.size();
-  return bytes + listing.secret_scopes.size() * (sizeof(ConfigAddress) + Limits{}.max_address_bytes());
+  for (const SecretReveal& secret : listing.secret_reveals)
+    bytes += sizeof(SecretReveal) + secret.target.size();
+  return bytes + listing.secret_scopes.size() * (sizeof(ConfigAddress) + SizeLimits{}.max_address_bytes());
 }
 
 }  // namespace
 
 bool is_listing_expensive(ServiceContext& services, const RequestContext& ctx, std::string_view prefix) {
   const std::uint64_t generation = services.view.prefix_generation(prefix);
-  const ResponseKey name = listing_cache_key(services, *ctx.caller, prefix);
-  ListingPtr listing = services.listings.find(name.name(), generation);
+  const ResponseCacheKey name = listing_cache_key(services, *ctx.caller, prefix);
+  ConfigListingPtr listing = services.listing_cache.find(name.name(), generation);
   if (!listing) {
     auto readable = list_readable_configs(services.view, *ctx.caller, prefix, "", kMaxInlineListing, view::TombstonePolicy::include);
     if (readable.size() < kMaxInlineListing) {
       listing = make_listing(services, ctx, prefix, std::move(readable));
     } else {
-      auto unfinished = std::make_shared<Listing>();
+      auto unfinished = std::make_shared<ConfigListing>();
       unfinished->is_truncated = true;
       listing = std::move(unfinished);
     }
-    services.listings.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
+    services.listing_cache.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
   }
-  return listing->is_truncated || listing->count >= kMaxInlineListing;
+  return listing->is_truncated || listing->config_count >= kMaxInlineListing;
 }
 
-ListingPtr get_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix) {
+ConfigListingPtr get_listing(ServiceContext& services, const RequestContext& ctx, std::string_view prefix) {
   const std::uint64_t generation = services.view.prefix_generation(prefix);
-  ResponseKey name = listing_cache_key(services, *ctx.caller, prefix);
-  ListingPtr listing = services.listings.find(name.name(), generation);
+  ResponseCacheKey name = listing_cache_key(services, *ctx.caller, prefix);
+  ConfigListingPtr listing = services.listing_cache.find(name.name(), generation);
   if (listing && !listing->is_truncated) {
-    const ResponseKey variant = listing_variant(services, ctx, *listing);
-    if (variant.name() == listing->variant) return listing;
+    const ResponseCacheKey variant = listing_variant(services, ctx, *listing);
+    if (variant.name() == listing->caller_variant_key) return listing;
     // Callers who get other releases than the first one have a listing of their own.
-    if (ListingPtr cached = services.listings.find(name.add_sources(variant).name(), generation)) return cached;
+    if (ConfigListingPtr cached = services.listing_cache.find(name.add_sources(variant).name(), generation)) return cached;
   }
   listing =
       make_listing(services, ctx, prefix, list_readable_configs(services.view, *ctx.caller, prefix, view::TombstonePolicy::include));
-  services.listings.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
+  services.listing_cache.put(name.name(), generation, listing, listing_bytes(*listing), ctx.owner());
   return listing;
 }
 
-ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix, const Listing& listing) {
+ListedReleases get_listed_releases(const ServiceContext& services, const RequestContext& ctx, std::string_view prefix, const ConfigListing& listing) {
   ListedReleases releases = listing.releases.lock();
   if (!releases) {
     listing.releases = releases = std::make_shared<const std::vector<view::PackedReleasePtr>>(
@@ -144,19 +144,19 @@ ListedReleases get_listed_releases(const ServiceContext& services, const Request
   return releases;
 }
 
-void record_listing_read(ServiceContext& services, const RequestContext& ctx, const Listing& listing) {
+void record_listing_read(ServiceContext& services, const RequestContext& ctx, const ConfigListing& listing) {
   for (const auto& [environment, count] : listing.count_by_environment)
     services.read_counts->add(environment, count);
-  if (!listing.secrets.empty()) mark_response_private(ctx);
+  if (!listing.secret_reveals.empty()) mark_response_private(ctx);
   if (services.keyring && !services.keyring->has_root_keys()) {
-    for (const Reveal& secret : listing.secrets) {
-      if (!services.keyring->has_data_key(split_address(secret.target).environment))
+    for (const SecretReveal& secret : listing.secret_reveals) {
+      if (!services.keyring->has_data_key(split_config_address(secret.target).environment))
         return set_decryption_error(ctx, encryption::secret_not_served_error(secret.target));
     }
   }
   if (ctx.caller->kind != identity::Caller::Kind::user) return;  // no record is written for the others
-  for (const Reveal& secret : listing.secrets)
-    try_reveal(ctx, secret.target, secret.release_number);
+  for (const SecretReveal& secret : listing.secret_reveals)
+    try_reveal_secret(ctx, secret.target, secret.release_number);
 }
 
 }  // namespace cc::service

@@ -42,13 +42,13 @@ constexpr std::size_t kMaxQuickSteps = 100'000;    // of one selection on this t
 
 constexpr std::size_t kNamesPerStem = 5;  // a whole name is looked up in one format
 
-std::size_t count_combinations(const SourcesRequest& request) {
+std::size_t count_combinations(const PropertySourcesRequest& request) {
   return request.applications.size() * request.profiles.size() *
          (request.config_stems.size() + request.config_names.size() / kNamesPerStem);
 }
 
 // With the shared application, if the caller may read it.
-SourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+SourceQuery make_source_query(const ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   const std::array<std::string_view, 1> requested_cluster{request.cluster};
   const std::vector<std::string> clusters = cluster_search_order(requested_cluster);
   const auto list_directories = [&](const std::string& application) {
@@ -57,7 +57,7 @@ SourceQuery make_source_query(const ServiceContext& services, const RequestConte
       directories.push_back(fmt::format("{}/{}/{}/", request.environment, application, cluster));
     return directories;
   };
-  SourceQuery query{.profiles = request.profiles, .config_stems = request.config_stems, .extra_names = request.config_names};
+  SourceQuery query{.profiles = request.profiles, .config_stems = request.config_stems, .extra_config_names = request.config_names};
   const std::string& shared = services.user_directory->policy().shared_application;
   if (!readable_shared_application(services, ctx, request.environment).empty()) query.shared_prefixes = list_directories(shared);
   for (const std::string& application : request.applications) {
@@ -68,7 +68,7 @@ SourceQuery make_source_query(const ServiceContext& services, const RequestConte
 
 // The release that the calling instance gets; null if there is none, or if it has no keys.
 ReleasePtr find_source_release(const ServiceContext& services, const RequestContext& ctx, std::string_view address) {
-  const AddressParts parts = split_address(address);
+  const ConfigAddressParts parts = split_config_address(address);
   ReleasePtr release =
       find_config(services.view, parts.environment, parts.application, parts.cluster, parts.name, ctx.instance);
   return release && can_flatten(release->format) ? release : nullptr;
@@ -77,7 +77,7 @@ ReleasePtr find_source_release(const ServiceContext& services, const RequestCont
 using LoadedConfigs = std::map<std::string, FlatConfigPtr, std::less<>>;
 
 bool has_placeholders(const PropertySource& source) {
-  return std::ranges::any_of(source.document->keys, [](const FlatKey& entry) { return entry.value.contains("${"); });
+  return std::ranges::any_of(source.document->keys, [](const FlatKeyValue& entry) { return entry.value.contains("${"); });
 }
 
 SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfigs& loaded,
@@ -87,12 +87,12 @@ SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfi
     const FlatConfigPtr& config = loaded.at(entry.address);
     const bool is_next_document = !found.sources.empty() && found.sources.back().config == config;
     found.cache_key.add_source(is_next_document ? nullptr : config->release.get()).add_parameter(std::to_string(entry.document_index));
-    found.sources.push_back({.config = config, .document = entry.document, .name = source_name(entry)});
+    found.sources.push_back({.config = config, .document = entry.document, .name = format_source_name(entry)});
   }
-  std::erase_if(selection.searched_configs, [&](const ConfigRank& position) { return !exists(position.address); });
-  found.configs = std::move(selection.searched_configs);
-  for (const ConfigRank& position : found.configs) {
-    found.cache_key.add_parameter(position.address).add_version(position.documents_end);
+  std::erase_if(selection.searched_configs, [&](const ConfigPrecedence& position) { return !exists(position.address); });
+  found.config_ranks = std::move(selection.searched_configs);
+  for (const ConfigPrecedence& position : found.config_ranks) {
+    found.cache_key.add_parameter(position.address).add_version(position.document_end_index);
     if (const auto config = loaded.find(position.address); config != loaded.end())
       found.releases.push_back(config->second->release);
   }
@@ -104,7 +104,7 @@ SelectedSources to_selected_sources(SourceSelection selection, const LoadedConfi
 
 Task<Result<FlatConfigPtr>> load_for_client(ServiceContext& services, const RequestContext& ctx, ReleasePtr found) {
   CO_TRY(ReleasePtr release, reveal_or_deny(services, ctx, std::move(found)));
-  co_return co_await services.flat_cache.get(services, ctx, std::move(release));
+  co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release));
 }
 
 using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const RequestContext&, ReleasePtr);
@@ -116,7 +116,7 @@ using LoadConfig = Task<Result<FlatConfigPtr>> (*)(ServiceContext&, const Reques
 // repeated if one of these exists.
 class SourceSearch {
  public:
-  SourceSearch(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request, LoadConfig load)
+  SourceSearch(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request, LoadConfig load)
       : services_(services), ctx_(ctx), query_(make_source_query(services, ctx, request)), load_(load) {}
 
   // Null if that needs more than kMaxQuickSteps.
@@ -164,7 +164,7 @@ class SourceSearch {
     const view::PackedRelease* const published = services_.view.find_packed(address);
     if (published == nullptr) return {};
     return {.exists = true,
-            .differs_by_caller = published->gray() != nullptr || published->secret() || published->has_encrypted_values(),
+            .differs_by_caller = published->gray_releases() != nullptr || published->secret() || published->has_encrypted_values(),
             .release = find_source_release(services_, ctx_, address)};
   }
 
@@ -185,7 +185,7 @@ class SourceSearch {
       missing_.emplace(address, std::move(found));
       return &not_loaded;
     };
-    auto selection = select_sources_while(should_continue, query_, find);
+    auto selection = select_sources_interruptible(should_continue, query_, find);
     if (!selection) return;
     if (!missing_.empty()) {
       selected_.emplace();
@@ -194,7 +194,7 @@ class SourceSearch {
     } else {
       SelectedSources sources = to_selected_sources(**std::move(selection), loaded_, exists);
       caller_specific.insert(loaded_caller_specific_.begin(), loaded_caller_specific_.end());
-      sources.caller_specific.assign(caller_specific.begin(), caller_specific.end());
+      sources.caller_specific_releases.assign(caller_specific.begin(), caller_specific.end());
       selected_.emplace(std::make_shared<const SelectedSources>(std::move(sources)));
     }
   }
@@ -236,8 +236,8 @@ class SourceSearch {
   std::vector<std::pair<const std::string, ViewLookup>*> pending_lookups_;  // those of lookups_ that were not looked up yet
 };
 
-ResponseKey selection_cache_key(const SourcesRequest& request, std::string_view shared) {
-  ResponseKey name(request.environment);
+ResponseCacheKey selection_cache_key(const PropertySourcesRequest& request, std::string_view shared) {
+  ResponseCacheKey name(request.environment);
   name.add_parameter(request.cluster).add_parameter(shared);
   for (const auto* names : {&request.applications, &request.profiles, &request.config_stems, &request.config_names}) {
     name.add_parameter(std::to_string(names->size()));
@@ -247,7 +247,7 @@ ResponseKey selection_cache_key(const SourcesRequest& request, std::string_view 
   return name;
 }
 
-std::uint64_t sources_generation(const view::View& view, const SourcesRequest& request, std::string_view shared) {
+std::uint64_t sources_generation(const view::ConfigView& view, const PropertySourcesRequest& request, std::string_view shared) {
   const auto application_generation = [&](std::string_view application) {
     return view.prefix_generation(fmt::format(FMT_COMPILE("{}/{}/"), request.environment, application));
   };
@@ -262,16 +262,16 @@ ReleasePtr source_for_caller(const ServiceContext& services, const RequestContex
 }
 
 bool is_valid_for_caller(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected) {
-  return std::ranges::all_of(selected.caller_specific, [&](const auto& used) {
+  return std::ranges::all_of(selected.caller_specific_releases, [&](const auto& used) {
     return view::is_same_release(source_for_caller(services, ctx, used.first), used.second);
   });
 }
 
 std::size_t retained_bytes(const SelectedSources& selected) {
-  // The names in `sources` and `configs` are also in the key.
+  // The names in `sources` and `config_ranks` are also in the key.
   return selected.parsed_bytes + 2 * selected.cache_key.size_bytes() +
-         selected.sources.size() * (sizeof(PropertySource) + Limits{}.max_address_bytes()) +
-         (selected.configs.size() + selected.caller_specific.size()) * kResponseBytesPerItem;
+         selected.sources.size() * (sizeof(PropertySource) + SizeLimits{}.max_address_bytes()) +
+         (selected.config_ranks.size() + selected.caller_specific_releases.size()) * kResponseBytesPerItem;
 }
 
 void add_to_inventory(ConfigInventory& inventory, const view::PackedRelease& config, const InstanceIdentity& instance,
@@ -280,7 +280,7 @@ void add_to_inventory(ConfigInventory& inventory, const view::PackedRelease& con
   inventory.latest_revision = std::max(inventory.latest_revision, view::effective_revision(config, instance));
   if (!has_keys) return;
   inventory.is_complete = inventory.is_complete && inventory.names.size() < kMaxInventoryNames;
-  if (inventory.names.size() < kMaxInventoryNames) inventory.names.emplace_back(split_address(config.address()).name);
+  if (inventory.names.size() < kMaxInventoryNames) inventory.names.emplace_back(split_config_address(config.address()).name);
 }
 
 // Lists the folders once after each change, since all instances of an application ask. `prefix`: "prod/shop/".
@@ -288,27 +288,27 @@ std::shared_ptr<const ApplicationConfigs> find_application_configs(ServiceContex
                                                                    const std::string& prefix,
                                                                    std::string_view cluster) {
   constexpr std::size_t kMaxPerDirectory = 2000;  // with deleted configs: about 0.1 ms
-  ResponseKey name(prefix);
+  ResponseCacheKey name(prefix);
   name.add_parameter(cluster);
   const std::uint64_t generation = services.view.prefix_generation(prefix);
-  if (auto cached = services.application_configs.find(name.name(), generation)) return cached;
+  if (auto cached = services.application_configs_cache.find(name.name(), generation)) return cached;
 
   auto found = std::make_shared<ApplicationConfigs>();
   std::size_t bytes = 0;
   for (const std::string& item : cluster_search_order(std::array{cluster})) {
-    const auto listed = services.view.list(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
+    const auto listed = services.view.list_by_prefix(prefix + item + '/', "", kMaxPerDirectory, view::TombstonePolicy::include);
     if (listed.size() == kMaxPerDirectory) found->without_gray.is_complete = false;
     for (const view::PackedReleasePtr& config : listed) {
       const bool has_keys = !config->deleted() && can_flatten(config->format());
-      if (config->gray() != nullptr) {
+      if (config->gray_releases() != nullptr) {
         found->with_gray.emplace_back(config->address());
       } else {
         add_to_inventory(found->without_gray, *config, ctx.instance, has_keys);
       }
-      if (has_keys || config->gray() != nullptr) bytes += sizeof(std::string) + config->address().size();
+      if (has_keys || config->gray_releases() != nullptr) bytes += sizeof(std::string) + config->address().size();
     }
   }
-  services.application_configs.put(name.name(), generation, found, bytes, ctx.owner());
+  services.application_configs_cache.put(name.name(), generation, found, bytes, ctx.owner());
   return found;
 }
 
@@ -319,11 +319,11 @@ std::string_view readable_shared_application(const ServiceContext& services, con
   return !shared.empty() && ctx.caller->has_permission(Permission::read, environment, shared) ? std::string_view(shared) : "";
 }
 
-std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+std::uint64_t sources_generation(const ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   return sources_generation(services.view, request, readable_shared_application(services, ctx, request.environment));
 }
 
-ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+ConfigInventory get_config_inventory(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   const std::string& application = request.applications.back();
   if (request.profiles.size() > kMaxNames || !ctx.caller->has_permission(Permission::read, request.environment, application))
     return {};
@@ -338,15 +338,15 @@ ConfigInventory get_config_inventory(ServiceContext& services, const RequestCont
   return inventory;
 }
 
-std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory, const SourcesRequest& request) {
-  return select_extra_names(inventory.names, request.profiles == kDefaultProfiles ? std::vector<std::string>() : request.profiles);
+std::vector<std::string> mergeable_config_names(const ConfigInventory& inventory, const PropertySourcesRequest& request) {
+  return select_extra_config_names(inventory.names, request.profiles == kDefaultProfiles ? std::vector<std::string>() : request.profiles);
 }
 
-std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx, const std::optional<std::string>& list,
-                                        SourcesRequest& request) {
+std::vector<std::string> apply_config_selection(ServiceContext& services, const RequestContext& ctx, const std::optional<std::string>& config_list,
+                                        PropertySourcesRequest& request) {
   const ConfigInventory inventory = get_config_inventory(services, ctx, request);
-  if (list) {
-    request.config_stems = parse_name_list(*list);
+  if (config_list) {
+    request.config_stems = parse_name_list(*config_list);
     const auto exists = [&](const std::string& name) { return std::ranges::count(inventory.names, name) != 0; };
     if (request.config_stems.size() <= kMaxNames && std::ranges::all_of(request.config_stems, exists))
       request.config_names = std::exchange(request.config_stems, {});
@@ -379,15 +379,15 @@ std::vector<std::string> parse_name_list(std::string_view list) {
   return names;
 }
 
-bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+bool is_selection_expensive(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   if (count_combinations(request) > kMaxQuickCombinations) return true;
   if (!services.cpu_budget.is_exhausted(services.clock, ctx.owner())) return false;
   const std::string_view shared = readable_shared_application(services, ctx, request.environment);
-  return !services.selected_sources.find(selection_cache_key(request, shared).name(),
+  return !services.sources_cache.find(selection_cache_key(request, shared).name(),
                                         sources_generation(services.view, request, shared));
 }
 
-Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   if (request.applications.empty() || request.profiles.empty() || (request.config_stems.empty() && request.config_names.empty()) ||
       request.config_names.size() > kMaxNames ||
       request.applications.size() + request.profiles.size() + request.config_stems.size() > kMaxNames) {
@@ -407,23 +407,23 @@ Result<> authorize_sources(ServiceContext& services, const RequestContext& ctx, 
   return {};
 }
 
-Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
+Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
   SelectedSourcesPtr selected;
   // For a slow search. All instances of an application may ask at once: those that have waited find it in the cache.
   std::optional<ResponseQueueTicket> ticket;
   while (!selected) {
     const std::string_view shared = readable_shared_application(services, ctx, request.environment);
     const std::uint64_t generation = sources_generation(services.view, request, shared);
-    ResponseKey name = selection_cache_key(request, shared);
-    selected = services.selected_sources.find(name.name(), generation);
+    ResponseCacheKey name = selection_cache_key(request, shared);
+    selected = services.sources_cache.find(name.name(), generation);
     // Callers who get other releases than the first one have a selection of their own, which may have other imports.
     while (selected && !is_valid_for_caller(services, ctx, *selected)) {
-      for (const auto& [address, used] : selected->caller_specific)
+      for (const auto& [address, used] : selected->caller_specific_releases)
         name.add_source(source_for_caller(services, ctx, address).get());
-      selected = services.selected_sources.find(name.name(), generation);
+      selected = services.sources_cache.find(name.name(), generation);
     }
     if (selected) {
-      for (const auto& [address, used] : selected->caller_specific)
+      for (const auto& [address, used] : selected->caller_specific_releases)
         CO_TRYV(reveal_or_deny(services, ctx, find_source_release(services, ctx, address)));
       break;
     }
@@ -431,7 +431,7 @@ Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const
     auto searching = ticket ? search.run_on_workers(&*ticket) : search.run_inline();
     CO_TRY(selected, co_await std::move(searching));
     if (selected) {
-      services.selected_sources.put(name.name(), generation, selected, retained_bytes(*selected), ctx.owner());
+      services.sources_cache.put(name.name(), generation, selected, retained_bytes(*selected), ctx.owner());
     } else {
       CO_TRYV(co_await ticket.emplace(services, ctx.owner(), services.selection_queues).wait(ctx.deadline));
     }
@@ -440,17 +440,17 @@ Task<Result<SelectedSourcesPtr>> resolve_sources(ServiceContext& services, const
   co_return selected;
 }
 
-Task<Result<FlatConfigPtr>> inspect_config(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
-  ReleasePtr visible = apply_current_secrecy(services, release);
+Task<Result<FlatConfigPtr>> load_config_for_display(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
+  ReleasePtr visible = inherit_secret_flag(services, release);
   if (visible->secret) {
     CO_TRY(visible, reveal_or_mask(services, ctx, std::move(visible)));
   }
-  if (!is_masked(*visible)) co_return co_await services.flat_cache.get(services, ctx, std::move(release), WorkKind::parse);
+  if (!is_masked(*visible)) co_return co_await services.flat_config_cache.get_or_parse(services, ctx, std::move(release), WorkKind::parse);
   co_return std::make_shared<const FlatConfig>(FlatConfig{.release = std::move(visible), .documents = FlatDocuments(1)});
 }
 
-Task<Result<PropertySources>> inspect_sources(ServiceContext& services, const RequestContext& ctx, const SourcesRequest& request) {
-  SourceSearch search(services, ctx, request, inspect_config);
+Task<Result<PropertySources>> load_sources_for_display(ServiceContext& services, const RequestContext& ctx, const PropertySourcesRequest& request) {
+  SourceSearch search(services, ctx, request, load_config_for_display);
   CO_TRY(SelectedSourcesPtr selected, co_await search.run_inline());
   if (!selected) {
     CO_TRY(selected, co_await search.run_on_workers(nullptr));
@@ -463,7 +463,7 @@ std::uint64_t estimate_merge_bytes(const SelectedSources& selected, bool expand_
   return expand_placeholders && selected.has_placeholders ? kLargeResponseBytes : selected.parsed_bytes;
 }
 
-FlatKeys merge_sources(std::span<const PropertySource> sources) {
+FlatKeyValues merge_sources(std::span<const PropertySource> sources) {
   std::vector<const FlatDocument*> documents;
   documents.reserve(sources.size());
   for (const PropertySource& source : sources)
@@ -471,14 +471,14 @@ FlatKeys merge_sources(std::span<const PropertySource> sources) {
   return merge_documents(documents);
 }
 
-Result<FlatKeys> resolve_source_placeholders(const PropertySources& sources, const FlatKeys& keys) {
+Result<FlatKeyValues> resolve_source_placeholders(const PropertySources& sources, const FlatKeyValues& keys) {
   std::vector<FlatDocumentRef> documents;
   for (const PropertySource& source : sources)
     documents.push_back({source.config->release->format, source.document});
-  return resolve_placeholders(escape_placeholders(keys, find_env_format_keys(documents)));
+  return resolve_placeholders(escape_placeholders(keys, collect_env_file_keys(documents)));
 }
 
-std::vector<MergeInput> document_texts(const RequestContext& ctx, const PropertySources& sources) {
+std::vector<MergeInput> to_merge_inputs(const RequestContext& ctx, const PropertySources& sources) {
   std::vector<MergeInput> texts;
   for (const PropertySource& source : sources) {
     texts.push_back({.format = source.config->release->format,

@@ -16,11 +16,11 @@ class PropertySourcesTest : public testing::Test {
  protected:
   void publish_config(std::string_view key, std::string content) {
     ASSERT_TRUE(node.run(
-        publish(node.context(), node.admin_context(), {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
+        publish(node.services(), node.admin_context(), {.address = ConfigAddress::parse(key).value(), .content = std::move(content)})));
   }
-  PropertySources sources(const SourcesRequest& request) {
-    EXPECT_TRUE(authorize_sources(node.context(), node.admin_context(), request));
-    return node.run(resolve_sources(node.context(), node.admin_context(), request)).value()->sources;
+  PropertySources sources(const PropertySourcesRequest& request) {
+    EXPECT_TRUE(authorize_sources(node.services(), node.admin_context(), request));
+    return node.run(resolve_sources(node.services(), node.admin_context(), request)).value()->sources;
   }
   static std::vector<std::string> names(const PropertySources& sources) {
     std::vector<std::string> names;
@@ -53,17 +53,17 @@ TEST_F(PropertySourcesTest, PreferTheConfigOfAClusterToThatOfDefault) {
 }
 
 TEST_F(PropertySourcesTest, ListConfigsThatHaveNoSource) {
-  const SourcesRequest request{.environment = "dev", .applications = {"shop"}, .cluster = "north", .profiles = {"dev"}};
+  const PropertySourcesRequest request{.environment = "dev", .applications = {"shop"}, .cluster = "north", .profiles = {"dev"}};
   publish_config("dev/shop/default/application-dev.yml", "a: 1");
   publish_config("dev/shop/default/application.yml", "a: 1");
   publish_config("dev/shop/north/application.yml", "spring.config.activate.on-profile: eu\na: 2");
   publish_config("dev/shop/default/application-eu.yml", "a: 3");
   const ConfigAddress deleted = ConfigAddress::parse("dev/shop/default/application-dev.yml").value();
-  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin_context(), deleted, "", {})));
+  ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), deleted, "", {})));
   EXPECT_THAT(names(sources(request)), IsEmpty());
-  const auto found = *node.run(resolve_sources(node.context(), node.admin_context(), request)).value();
+  const auto found = *node.run(resolve_sources(node.services(), node.admin_context(), request)).value();
   std::vector<std::string> configs;
-  for (const ConfigRank& config : found.configs)
+  for (const ConfigPrecedence& config : found.config_ranks)
     configs.push_back(config.address);
   EXPECT_THAT(configs, ElementsAre("dev/shop/default/application-dev.yml", "dev/shop/north/application.yml",
                                    "dev/shop/default/application.yml"));
@@ -74,13 +74,13 @@ TEST_F(PropertySourcesTest, MergeListsAsAWhole) {
   publish_config("dev/shop/default/application-dev.yml", "hosts: [z]\nempty: []\nport: 2\n");
   const auto found = sources({.environment = "dev", .applications = {"shop"}, .profiles = {"dev"}});
   EXPECT_THAT(merge_sources(found),
-              ElementsAre(FlatKey{"name", "x"}, FlatKey{"hosts[0]", "z"}, FlatKey{"empty", ""}, FlatKey{"port", "2"}));
+              ElementsAre(FlatKeyValue{"name", "x"}, FlatKeyValue{"hosts[0]", "z"}, FlatKeyValue{"empty", ""}, FlatKeyValue{"port", "2"}));
   EXPECT_EQ(max_source_revision(found), node.view().find("dev/shop/default/application-dev.yml")->revision);
 }
 
 TEST_F(PropertySourcesTest, ValidateNames) {
-  const auto code = [&](const SourcesRequest& request) {
-    return authorize_sources(node.context(), node.admin_context(), request).error().code;
+  const auto code = [&](const PropertySourcesRequest& request) {
+    return authorize_sources(node.services(), node.admin_context(), request).error().code;
   };
   EXPECT_EQ(code({.environment = "dev", .applications = {}}), Code::invalid_argument);
   EXPECT_EQ(code({.environment = "dev/shop", .applications = {"a"}}), Code::invalid_argument);
@@ -101,7 +101,7 @@ TEST(SourceNames, CountOnceAtTheirFirstPlace) {
 class FlatConfigsTest : public PropertySourcesTest {
  protected:
   FlatConfigPtr get(FlatConfigCache& flat, std::string_view key) {
-    return node.run(flat.get(node.context(), node.admin_context(), node.view().find(key))).value();
+    return node.run(flat.get_or_parse(node.services(), node.admin_context(), node.view().find(key))).value();
   }
 };
 
@@ -109,12 +109,12 @@ TEST_F(FlatConfigsTest, AreComputedOncePerRelease) {
   FlatConfigCache flat;
   publish_config("dev/shop/default/a.yaml", "a: 1");
   const FlatConfigPtr first = get(flat, "dev/shop/default/a.yaml");
-  EXPECT_EQ(first->documents.at(0).keys, (FlatKeys{{"a", "1"}}));
+  EXPECT_EQ(first->documents.at(0).keys, (FlatKeyValues{{"a", "1"}}));
   EXPECT_EQ(get(flat, "dev/shop/default/a.yaml"), first);
-  const std::size_t bytes = flat.bytes();
+  const std::size_t bytes = flat.size_bytes();
   publish_config("dev/shop/default/a.yaml", "a: 2");
-  EXPECT_EQ(get(flat, "dev/shop/default/a.yaml")->documents.at(0).keys, (FlatKeys{{"a", "2"}}));
-  EXPECT_EQ(flat.bytes(), bytes) << "the old release is removed";
+  EXPECT_EQ(get(flat, "dev/shop/default/a.yaml")->documents.at(0).keys, (FlatKeyValues{{"a", "2"}}));
+  EXPECT_EQ(flat.size_bytes(), bytes) << "the old release is removed";
 }
 
 TEST_F(FlatConfigsTest, AreComputedOnceForConcurrentRequests) {
@@ -123,10 +123,10 @@ TEST_F(FlatConfigsTest, AreComputedOnceForConcurrentRequests) {
   const ReleasePtr release = node.view().find("dev/shop/default/large.properties");
   std::vector<std::shared_ptr<TestNode::TaskHandle<Result<FlatConfigPtr>>>> running;
   for (int i = 0; i < 100; ++i)
-    running.push_back(node.start(flat.get(node.context(), node.admin_context(), release)));
-  const FlatConfigPtr first = running.front()->value().value();
+    running.push_back(node.start(flat.get_or_parse(node.services(), node.admin_context(), release)));
+  const FlatConfigPtr first = running.front()->wait_for_result().value();
   for (std::size_t i = 1; i < running.size(); ++i)
-    EXPECT_EQ(running[i]->value().value(), first);
+    EXPECT_EQ(running[i]->wait_for_result().value(), first);
 }
 
 TEST_F(FlatConfigsTest, LimitTheirMemory) {
@@ -135,7 +135,7 @@ TEST_F(FlatConfigsTest, LimitTheirMemory) {
     const std::string key = "dev/shop/default/" + std::to_string(i) + ".properties";
     publish_config(key, "a=" + std::string(2000, 'x'));
     get(flat, key);
-    EXPECT_LE(flat.bytes(), 10'000U);
+    EXPECT_LE(flat.size_bytes(), 10'000U);
   }
 }
 

@@ -29,7 +29,7 @@ std::set<std::string> granted_application_prefixes(const identity::Caller& calle
 
 }  // namespace
 
-std::vector<std::string> readable_prefixes(const view::View& view, const identity::Caller& caller,
+std::vector<std::string> readable_prefixes(const view::ConfigView& view, const identity::Caller& caller,
                                            std::string_view prefix) {
   std::vector<std::string> prefixes;
   if (can_read_prefix(caller, prefix)) {
@@ -39,9 +39,9 @@ std::vector<std::string> readable_prefixes(const view::View& view, const identit
   const std::set<std::string> applications = granted_application_prefixes(caller);
   std::string after;
   for (;;) {
-    const auto first = view.list(prefix, after, 1, view::TombstonePolicy::include);
+    const auto first = view.list_by_prefix(prefix, after, 1, view::TombstonePolicy::include);
     if (first.empty()) return prefixes;
-    const std::string environment = std::string(split_address(first.front()->address()).environment) + '/';
+    const std::string environment = std::string(split_config_address(first.front()->address()).environment) + '/';
     after = environment + '\xff';  // follows all keys of the environment: UTF-8 does not have this byte
     if (can_read_prefix(caller, environment)) {
       prefixes.push_back(environment);  // `prefix` is shorter, or the first check would have been true
@@ -54,9 +54,9 @@ std::vector<std::string> readable_prefixes(const view::View& view, const identit
   }
 }
 
-Scopes readable_scopes(const identity::Caller& caller, Permission permission) {
+ScopeSet readable_scopes(const identity::Caller& caller, Permission permission) {
   if (caller.has_permission(permission)) return {{"", ""}};
-  Scopes scopes;
+  ScopeSet scopes;
   const auto consider = [&](const std::string& environment, const std::string& application) {
     if (caller.has_permission(permission, environment, application)) scopes.emplace(environment, application);
   };
@@ -77,21 +77,21 @@ Scopes readable_scopes(const identity::Caller& caller, Permission permission) {
 }
 
 bool can_read_prefix(const identity::Caller& caller, std::string_view prefix) {
-  const AddressParts parts = split_address(prefix);
+  const ConfigAddressParts parts = split_config_address(prefix);
   return caller.has_permission(Permission::read, parts.environment, parts.application);
 }
 
-std::vector<view::PackedReleasePtr> list_readable_configs(const view::View& view, const identity::Caller& caller,
+std::vector<view::PackedReleasePtr> list_readable_configs(const view::ConfigView& view, const identity::Caller& caller,
                                            std::string_view prefix, view::TombstonePolicy tombstones) {
   return list_readable_configs(view, caller, prefix, "", std::numeric_limits<std::size_t>::max(), tombstones);
 }
 
-std::vector<view::PackedReleasePtr> list_readable_configs(const view::View& view, const identity::Caller& caller,
+std::vector<view::PackedReleasePtr> list_readable_configs(const view::ConfigView& view, const identity::Caller& caller,
                                            std::string_view prefix, std::string_view after, std::size_t limit,
                                            view::TombstonePolicy tombstones) {
   std::vector<view::PackedReleasePtr> found;
   for (const std::string& readable : readable_prefixes(view, caller, prefix)) {
-    auto batch = view.list(readable, after, limit - found.size(), tombstones);
+    auto batch = view.list_by_prefix(readable, after, limit - found.size(), tombstones);
     std::ranges::move(batch, std::back_inserter(found));
   }
   return found;

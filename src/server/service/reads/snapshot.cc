@@ -18,9 +18,9 @@ namespace {
 
 constexpr std::size_t kMaxSnapshotReleases = 400;  // with shared and imported ones; limits the size of a cursor
 
-SourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services, const RequestContext& ctx,
+PropertySourcesRequest build_sources_request(const contract::SnapshotRequest& request, ServiceContext& services, const RequestContext& ctx,
                             ConfigInventory& inventory) {
-  SourcesRequest sources_request{
+  PropertySourcesRequest sources_request{
       .environment = request.environment, .applications = {request.application}, .cluster = request.cluster};
   if (!request.profiles.empty()) sources_request.profiles = request.profiles;
   if (request.configs.empty()) {
@@ -39,11 +39,11 @@ Result<> check_snapshot_exists(const ServiceContext& services, const RequestCont
   const std::string scope = request.environment + "/" + request.application;
   if (request.configs.empty() && inventory.names.empty()) return fail(errors::SnapshotWithoutConfigs{.place = scope});
   for (const std::string& name : request.configs) {
-    const auto has_keys = [&](const ConfigRank& config) {
-      const ReleasePtr release = split_address(config.address).name == name ? services.view.find(config.address, ctx.instance) : nullptr;
+    const auto has_keys = [&](const ConfigPrecedence& config) {
+      const ReleasePtr release = split_config_address(config.address).name == name ? services.view.find(config.address, ctx.instance) : nullptr;
       return release && !release->deleted && can_flatten(release->format);
     };
-    if (std::ranges::none_of(selected.configs, has_keys))
+    if (std::ranges::none_of(selected.config_ranks, has_keys))
       return fail(errors::SnapshotLacksConfig{.place = scope, .name = name});
   }
   return {};
@@ -68,7 +68,7 @@ std::set<std::string> parse_release_hashes(const ServiceContext& services, std::
 SnapshotCursor make_snapshot_cursor(const ServiceContext& services, const RequestContext& ctx, const SelectedSources& selected,
                                   Revision changed) {
   SnapshotCursor cursor{.revision = changed, .timeline = services.timeline};
-  for (const ConfigRank& config : selected.configs) {
+  for (const ConfigPrecedence& config : selected.config_ranks) {
     if (const view::PackedRelease* const release = services.view.find_packed(config.address))
       cursor.revision = std::max(cursor.revision, view::effective_revision(*release, ctx.instance));
   }
@@ -91,18 +91,18 @@ std::optional<SnapshotCursor> parse_snapshot_cursor(const ServiceContext& servic
   return SnapshotCursor{*revision, std::string(text.substr(first + 1, second - first - 1)), services.timeline};
 }
 
-SourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+PropertySourcesRequest make_sources_request(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
   ConfigInventory inventory;
   return build_sources_request(request, services, ctx, inventory);
 }
 
-Task<Result<Snapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
+Task<Result<ConfigSnapshot>> take_snapshot(ServiceContext& services, const RequestContext& ctx, const contract::SnapshotRequest& request) {
   constexpr std::size_t kMaxConfigs = 100;
   CO_TRYV(validate_name(request.cluster, "cluster", services.limits.max_name_bytes));
   // Parsing can take a worker. If a config changes meanwhile, the sources may be of two revisions.
   while (services.clock.now() < ctx.deadline) {
     ConfigInventory inventory;
-    const SourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
+    const PropertySourcesRequest sources_request = build_sources_request(request, services, ctx, inventory);
     if (!inventory.is_complete || (request.configs.empty() && sources_request.config_names.size() > kMaxConfigs))
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
     CO_TRYV(authorize_sources(services, ctx, sources_request));
@@ -113,20 +113,20 @@ Task<Result<Snapshot>> take_snapshot(ServiceContext& services, const RequestCont
       co_return fail(errors::SnapshotTooManyConfigs{.limit = kMaxConfigs});
     CO_TRYV(check_snapshot_exists(services, ctx, request, inventory, *selected));
     SnapshotCursor cursor = make_snapshot_cursor(services, ctx, *selected, inventory.latest_revision);
-    co_return Snapshot{
+    co_return ConfigSnapshot{
         .selection = std::move(selected), .cursor = std::move(cursor), .view_revision = services.view.revision()};
   }
   co_return fail(errors::SourceSelectionTimeout{});
 }
 
-Result<std::string> render_snapshot_json(const RequestContext& ctx, const Snapshot& snapshot, bool expand_placeholders) {
+Result<std::string> render_snapshot_json(const RequestContext& ctx, const ConfigSnapshot& snapshot, bool expand_placeholders) {
   const PropertySources& sources = snapshot.selection->sources;
-  FlatKeys written, resolved;
+  FlatKeyValues written, resolved;
   if (expand_placeholders) {
     written = merge_sources(sources);
     TRY(resolved, resolve_source_placeholders(sources, written));
   }
-  TRY(std::string values, render_merged_document(document_texts(ctx, sources), Format::json, written, resolved));
+  TRY(std::string values, render_merged_document(to_merge_inputs(ctx, sources), Format::json, written, resolved));
   values.pop_back();  // the end of the line
   if (!values.starts_with('{')) values = values == "null" ? "{}" : fmt::format(R"({{"document":{}}})", values);
   contract::SnapshotResponse body{
@@ -139,7 +139,7 @@ Result<std::string> render_snapshot_json(const RequestContext& ctx, const Snapsh
   return text.replace(text.size() - 3, 2, values);
 }
 
-std::vector<std::string> snapshot_addresses(const Snapshot& snapshot) {
+std::vector<std::string> snapshot_addresses(const ConfigSnapshot& snapshot) {
   std::vector<std::string> addresses;
   for (const ReleasePtr& release : snapshot.selection->releases)
     addresses.push_back(release->address_text);
@@ -147,7 +147,7 @@ std::vector<std::string> snapshot_addresses(const Snapshot& snapshot) {
 }
 
 std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, const RequestContext& ctx,
-                                                  const contract::SnapshotRequest& request, const Snapshot& snapshot) {
+                                                  const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot) {
   std::vector<view::WatchKey> watch_keys;
   for (const std::string_view application :
        {std::string_view(request.application), readable_shared_application(services, ctx, request.environment)}) {
@@ -159,7 +159,7 @@ std::vector<view::WatchKey> snapshot_watch_keys(const ServiceContext& services, 
 }
 
 Result<> record_snapshot_report(ServiceContext& services, const RequestContext& ctx, const Requester& requester,
-                         const contract::SnapshotRequest& request, const Snapshot& snapshot) {
+                         const contract::SnapshotRequest& request, const ConfigSnapshot& snapshot) {
   const std::set<std::string> in_use = parse_release_hashes(services, request.applied_cursor);
   const std::set<std::string> received = parse_release_hashes(services, request.refusal_reason.empty() ? "" : request.after_cursor);
   const std::vector<ReleasePtr>& releases = snapshot.selection->releases;
@@ -173,8 +173,8 @@ Result<> record_snapshot_report(ServiceContext& services, const RequestContext& 
     if (!in_use.empty() && is_own(release) && received.contains(hash) && !in_use.contains(hash))
       stuck_since = std::min(stuck_since, release->revision);
   }
-  contract::InstanceReport applied{.state = ReportedState::applied},
-      refused{.state = ReportedState::refused, .reason = request.refusal_reason};
+  contract::InstanceReport applied{.state = ReportedApplyState::applied},
+      refused{.state = ReportedApplyState::refused, .reason = request.refusal_reason};
   for (const ReleasePtr& release : releases) {
     const std::string hash = release_cursor_hash(*release);
     const contract::ReportedConfig config{.address = release->address_text, .revision = release->revision};
@@ -185,7 +185,7 @@ Result<> record_snapshot_report(ServiceContext& services, const RequestContext& 
     }
   }
   for (const contract::InstanceReport* report : {&applied, &refused})
-    if (!report->configs.empty()) TRYV(report_instance(services, ctx, requester, *report));
+    if (!report->configs.empty()) TRYV(record_instance_report(services, ctx, requester, *report));
   return {};
 }
 

@@ -41,7 +41,7 @@ Result<> authorize_schema(ServiceContext& services, const RequestContext& ctx, A
 }
 
 bool can_see_schema(const identity::Caller& caller, const state::Schema& schema) {
-  const AddressParts scope = split_address(schema.pattern);
+  const ConfigAddressParts scope = split_config_address(schema.pattern);
   return caller.has_permission_anywhere(Permission::read, literal_scope_part(std::string(scope.environment)),
                               literal_scope_part(std::string(scope.application)));
 }
@@ -52,7 +52,7 @@ std::vector<view::PackedReleasePtr> published_configs(const ServiceContext& serv
   std::vector<view::PackedReleasePtr> found = list_readable_configs(services.view, *ctx.caller, literal_prefix(pattern));
   std::erase_if(found, [&](const view::PackedReleasePtr& release) {
     return !matches_address_pattern(pattern, release->address()) ||
-           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_address(release->address()))));
+           (release->secret() && !can_reveal(*ctx.caller, ConfigAddress::from_parts(split_config_address(release->address()))));
   });
   return found;
 }
@@ -63,11 +63,11 @@ std::vector<lint::Problem> find_release_problems(const RequestContext& ctx, cons
   const std::string& content = reveal_content(ctx, release);
   const lint::Parsers parsers = configured_parsers(rules, release.address.application);
   if (const Format named = format_from_extension(release.address.name); named != release.format && schema::supports_schema(named)) {
-    if (!check_format(named, content)) return lint::check(named, content);  // the syntax error
-    std::vector<lint::Problem> problems = schema.check(named, content, !release.secret, parsers);
+    if (!validate_syntax(named, content)) return lint::lint_content(named, content);  // the syntax error
+    std::vector<lint::Problem> problems = schema.validate(named, content, !release.secret, parsers);
     if (!problems.empty()) return problems;
   }
-  return schema.check(release.format, content, !release.secret, parsers);
+  return schema.validate(release.format, content, !release.secret, parsers);
 }
 
 // Blocks until all are checked, or the time is over.
@@ -110,7 +110,7 @@ Task<Result<PutSchemaResponse>> put_schema(ServiceContext& services, const Reque
   log::PutSchema& payload = *command.mutable_put_schema();
   payload.set_pattern(pattern);
   payload.set_content(std::move(request.content));
-  if (request.expected) to_proto(*request.expected, *payload.mutable_expected());
+  if (request.expected_revision) to_proto(*request.expected_revision, *payload.mutable_expected());
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
   const state::Schema* const stored = services.schemas->items.find(pattern);
   saved.revision = stored != nullptr ? stored->revision : ctx.dry_run ? 0 : result.revision;
@@ -162,7 +162,7 @@ Result<EffectiveSchema> read_effective_schema(ServiceContext& services, const Re
     contents.push_back(entry.content);
     revisions.push_back(entry.revision);
   }
-  return EffectiveSchema{.content = schema::combine(contents),
+  return EffectiveSchema{.content = schema::combine_schemas(contents),
                          .etag = revisions.empty() ? "0" : fmt::format("{}", fmt::join(revisions, "-"))};
 }
 
@@ -187,7 +187,7 @@ Task<Result<std::string>> generate_schema(ServiceContext& services, const Reques
   const auto directory = services.user_directory;  // the context is not for workers
   co_return co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline& deadline) -> Result<std::string> {
     std::vector<ReleasePtr> releases;
-    std::vector<schema::Sample> samples;
+    std::vector<schema::ConfigSample> samples;
     for (const view::PackedReleasePtr& entry : configs) {
       const Release& release = *releases.emplace_back(entry->unpack());
       samples.push_back({.format = release.format,

@@ -20,7 +20,7 @@ namespace cc::service {
 struct PutSchemaRequest {
   ConfigAddress pattern;
   std::string content;
-  std::optional<ExpectedRevision> expected;
+  std::optional<ExpectedRevision> expected_revision;
 };
 
 using contract::PutSchemaResponse;

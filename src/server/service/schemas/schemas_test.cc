@@ -31,10 +31,10 @@ class Schemas : public testing::Test {
   Result<PutSchemaResponse> put(RequestContext ctx, std::string_view pattern, std::string_view schema, bool dry_run = false) {
     ctx.dry_run = dry_run;
     return node.run(
-        put_schema(node.context(), ctx, {.pattern = key(pattern), .content = std::string(schema), .expected = {}}));
+        put_schema(node.services(), ctx, {.pattern = key(pattern), .content = std::string(schema), .expected_revision = {}}));
   }
   Result<PublishResult> publish(std::string content, std::optional<bool> secret = {}) {
-    return node.run(service::publish(node.context(), node.admin_context(),
+    return node.run(service::publish(node.services(), node.admin_context(),
                                      {.address = kAddress, .content = std::move(content), .format = {}, .secret = secret}));
   }
 
@@ -64,7 +64,7 @@ TEST_F(Schemas, ApplyAllMatchingSchemas) {
 
 TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto refused = node.run(service::publish(node.context(), node.admin_context(),
+  const auto refused = node.run(service::publish(node.services(), node.admin_context(),
                                                  {.address = kAddress, .content = "port: eighty\n", .format = Format::text}));
   EXPECT_THAT(refused.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
@@ -73,7 +73,7 @@ TEST_F(Schemas, ApplyAlsoWithTheFormatText) {
 TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   const auto publish_as = [&](std::string_view name, Format format, const std::string& content) {
     return node.run(
-        service::publish(node.context(), node.admin_context(), {.address = key(name), .content = content, .format = format}));
+        service::publish(node.services(), node.admin_context(), {.address = key(name), .content = content, .format = format}));
   };
   const std::string nested = "server:\n  port: eighty\n";
   ASSERT_TRUE(publish_as("dev/shop/default/a.yaml", Format::text, nested));
@@ -87,10 +87,10 @@ TEST_F(Schemas, ApplyInTheFormatOfTheName) {
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, "server:\n  port: 81\n"))
       << "the next version would not be checked";
   const ConfigAddress plain = key("dev/shop/default/plain");
-  ASSERT_TRUE(node.run(delete_config(node.context(), node.admin_context(), plain, "", std::nullopt)));
+  ASSERT_TRUE(node.run(delete_config(node.services(), node.admin_context(), plain, "", std::nullopt)));
   EXPECT_FALSE(publish_as("dev/shop/default/plain", Format::text, nested)) << "a deletion does not end the schema";
   const auto again =
-      node.run(service::publish(node.context(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
+      node.run(service::publish(node.services(), node.admin_context(), {.address = plain, .content = "server:\n  port: 80\n"}));
   EXPECT_EQ(again.value().published.at(0).format, "yaml") << "some protocols cannot give a format";
   const auto unreadable = publish_as("dev/shop/default/b.yaml", Format::text, nested + "a: 1\na: 2\n");
   ASSERT_FALSE(unreadable);
@@ -112,7 +112,7 @@ TEST_F(Schemas, ReportErrorsDespiteManyWarnings) {
 TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
   ASSERT_TRUE(put("*/*/*/*", R"({"properties": {"a": {"type": "integer"}, "b": {"type": "integer"}}})"));
   const auto checked =
-      node.run(check_config(node.context(), node.admin_context(), {.address = kAddress, .content = "a: x\nb: y\n", .format = {}}));
+      node.run(check_config(node.services(), node.admin_context(), {.address = kAddress, .content = "a: x\nb: y\n", .format = {}}));
   ASSERT_EQ(checked->problems.size(), 2);
   EXPECT_EQ(checked->problems[0].reason, "a must be an integer, not \"x\"");
   EXPECT_EQ(checked->problems[1].line, 2);
@@ -120,11 +120,11 @@ TEST_F(Schemas, ReturnAllProblemsToAnEditor) {
 
 TEST_F(Schemas, CheckADraftWhenItIsPublished) {
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto saved = node.run(save_draft(node.context(), node.admin_context(), {.address = kAddress, .content = "port: eighty\n"}));
+  const auto saved = node.run(save_draft(node.services(), node.admin_context(), {.address = kAddress, .content = "port: eighty\n"}));
   ASSERT_TRUE(saved) << saved.error().message;
   EXPECT_THAT(saved->validation_error->message,
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
-  const auto published = node.run(publish_draft(node.context(), node.admin_context(), {.address = kAddress, .comment = {}}));
+  const auto published = node.run(publish_draft(node.services(), node.admin_context(), {.address = kAddress, .comment = {}}));
   EXPECT_THAT(published.error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
@@ -139,7 +139,7 @@ TEST_F(Schemas, KeepPublishedConfigsButCheckRollbacks) {
   ASSERT_EQ(saved->configs.size(), 1);
   EXPECT_EQ(saved->configs[0].problems[0].message, "port must be an integer, not \"ninety\"");
   EXPECT_EQ(node.view().find(kAddress.to_string())->content.unchecked_bytes(), "port: ninety\n");
-  const auto back = node.run(roll_back_config(node.context(), node.admin_context(), kAddress, 1, "", {}));
+  const auto back = node.run(roll_back_config(node.services(), node.admin_context(), kAddress, 1, "", {}));
   EXPECT_THAT(back.error().message,
               HasSubstr("release 1 of application.yaml: line 1, column 7: port must be an integer"));
 }
@@ -172,9 +172,9 @@ TEST_F(Schemas, RequirePermissionForTheWholePattern) {
 // Applying refuses content that was checked before the schema was saved. The service then checks it again and returns
 // the problem.
 TEST_F(Schemas, ApplyAlsoIfSavedBetweenCheckAndCommit) {
-  const auto before = node.context().schemas;
+  const auto before = node.services().schemas;
   ASSERT_TRUE(put("*/*/*/*", kPortIsANumber));
-  const auto after = std::exchange(node.context().schemas, before);  // this thread does not have the schema yet
+  const auto after = std::exchange(node.services().schemas, before);  // this thread does not have the schema yet
   log::Command command;
   auto& item = *command.mutable_publish_configs()->add_configs();
   item.mutable_address()->set_environment("dev");
@@ -183,15 +183,15 @@ TEST_F(Schemas, ApplyAlsoIfSavedBetweenCheckAndCommit) {
   item.mutable_address()->set_name("application.yaml");
   item.set_format("yaml");
   item.set_content("port: eighty\n");
-  const auto outcome = node.run(propose(node.context(), node.system_context(), std::move(command)));
+  const auto outcome = node.run(propose(node.services(), node.system_context(), std::move(command)));
   EXPECT_EQ(outcome.error().code, Code::conflict);
-  node.context().schemas = after;
+  node.services().schemas = after;
   EXPECT_THAT(publish("port: eighty\n").error(),
               HasReason("violation_wrong_value", {{"subject", "port"}, {"expected", errors::DescribedInteger{}}}));
 }
 
 TEST_F(Schemas, ReturnTheCombinedSchemaOfAConfigToAnEditor) {
-  const auto effective = [&] { return read_effective_schema(node.context(), node.admin_context(), kAddress).value(); };
+  const auto effective = [&] { return read_effective_schema(node.services(), node.admin_context(), kAddress).value(); };
   EXPECT_EQ(effective().content, "{}");
   ASSERT_TRUE(put("*/shop/*/application.yaml", kPortIsANumber));
   const EffectiveSchema single = effective();
@@ -203,9 +203,9 @@ TEST_F(Schemas, ReturnTheCombinedSchemaOfAConfigToAnEditor) {
 
 TEST_F(Schemas, CanBeProposedFromPublishedConfigs) {
   ASSERT_TRUE(publish("port: 80\nhost: a\n"));
-  const auto proposed = node.run(generate_schema(node.context(), node.admin_context(), {"*/shop/*/application.yaml"}));
+  const auto proposed = node.run(generate_schema(node.services(), node.admin_context(), {"*/shop/*/application.yaml"}));
   EXPECT_THAT(proposed.value(), HasSubstr(R"("required":["port","host"])"));
-  EXPECT_EQ(node.run(generate_schema(node.context(), node.admin_context(), {"*/none/*/*"})).error().code, Code::not_found);
+  EXPECT_EQ(node.run(generate_schema(node.services(), node.admin_context(), {"*/none/*/*"})).error().code, Code::not_found);
 }
 
 }  // namespace

@@ -43,7 +43,7 @@ std::set<std::pair<MappingKind, std::string_view>> foreign_targets(const Service
   }
   if (foreign.empty()) return foreign;
   for (const view::PackedReleasePtr& release : list_readable_configs(services.view, caller, "")) {
-    const AddressParts parts = split_address(release->address());
+    const ConfigAddressParts parts = split_config_address(release->address());
     foreign.erase({MappingKind::spring_label, parts.cluster});
     foreign.erase({MappingKind::nacos_data_id, parts.name});
   }
@@ -58,7 +58,7 @@ class MappingSimulator {
   // The key of the config that the instance gets in the place of its own; "" if it gets none.
   Task<std::string> resolve(const MergedInstance& instance, const NameMappings& mappings) {
     const RequestedNames& sent = instance.requested_names;
-    ConfigAddress address = ConfigAddress::from_parts(split_address(instance.address));
+    ConfigAddress address = ConfigAddress::from_parts(split_config_address(instance.config_address));
     if (instance.protocol == "nacos") {
       const auto either = [](const std::string& name, const std::string& part) { return name.empty() ? part : name; };
       address = mappings.resolve_nacos_address(either(sent.tenant, address.environment), either(sent.group, address.application),
@@ -86,10 +86,10 @@ class MappingSimulator {
 
   bool can_get(const MergedInstance& instance, const std::string& address) {
     const view::PackedRelease& release = *services_.view.find_packed(address);
-    if (address == instance.address) return true;
+    if (address == instance.config_address) return true;
     if (instance.is_anonymous) return !release.secret();
-    auto [it, is_new] = callers_.try_emplace(instance.owner);
-    if (is_new) it->second = services_.user_directory->find_caller_by_name(instance.owner, services_.clock.wall_time());
+    auto [it, is_new] = callers_.try_emplace(instance.principal_name);
+    if (is_new) it->second = services_.user_directory->find_caller_by_name(instance.principal_name, services_.clock.wall_time());
     return it->second && can_read_content(*it->second, release);
   }
 
@@ -153,16 +153,16 @@ Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services,
     if (page.is_warming_up || !page.missing_nodes.empty()) preview.instances_incomplete = true;
     for (const MergedInstance& instance : page.items) {
       const std::string replacement = co_await simulator.resolve(instance, changed);
-      if (replacement == instance.address) continue;
+      if (replacement == instance.config_address) continue;
       // It is still listed for a config that an earlier change has taken away.
-      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.address) continue;
-      if (losses.size() == kMaxLosses && !losses.contains({instance.address, replacement})) {
+      if (const std::string before = co_await simulator.resolve(instance, *current); before != instance.config_address) continue;
+      if (losses.size() == kMaxLosses && !losses.contains({instance.config_address, replacement})) {
         preview.instances_incomplete = true;
         continue;
       }
-      contract::MappingImpact& loss = losses[{instance.address, replacement}];
-      if (loss.instance_count++ == 0) std::tie(loss.address, loss.replacement_address) = std::tie(instance.address, replacement);
-      if (loss.instance_count <= kMaxListedInstances) loss.instances.push_back(escape_unprintable(instance.member_name(), services.limits.max_name_bytes));
+      contract::MappingImpact& loss = losses[{instance.config_address, replacement}];
+      if (loss.instance_count++ == 0) std::tie(loss.address, loss.replacement_address) = std::tie(instance.config_address, replacement);
+      if (loss.instance_count <= kMaxListedInstances) loss.instances.push_back(escape_unprintable(instance.name_or_ip(), services.limits.max_name_bytes));
     }
     range.cursor = page.next_cursor;
   } while (!range.cursor.empty());
@@ -173,9 +173,9 @@ Task<Result<contract::MappingPreview>> preview_mapping(ServiceContext& services,
 
 Task<bool> is_cluster_served(ServiceContext& services, const RequestContext& ctx, const std::string& environment,
                                const std::vector<std::string>& applications, const std::string& cluster) {
-  if (cluster.empty() || cluster == kDefaultCluster || is_default_branch(cluster)) co_return true;
+  if (cluster.empty() || cluster == kDefaultCluster || is_default_git_branch(cluster)) co_return true;
   for (const std::string& application : applications) {
-    if (!services.view.list(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty()) co_return true;
+    if (!services.view.list_by_prefix(fmt::format("{}/{}/{}/", environment, application, cluster), {}, 1).empty()) co_return true;
   }
   for (const std::string& application : applications) {
     const auto clusters = co_await list_clusters(services, ctx, environment, application, {});

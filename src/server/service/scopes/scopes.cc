@@ -45,12 +45,12 @@ constexpr std::uint32_t kMaxOrder = 1'000'000;
 
 // The sort key of an environment in lists.
 std::string environment_sort_key(const Environment& environment) {
-  return fmt::format("{:07} {}", environment.order == 0 ? kMaxOrder + 1 : environment.order, environment.name);
+  return fmt::format("{:07} {}", environment.sort_order == 0 ? kMaxOrder + 1 : environment.sort_order, environment.name);
 }
 
-Result<> validate_appearance(const EnvironmentChange& change) {
-  if (change.order && *change.order > kMaxOrder)
-    return fail(errors::InvalidEnvironmentOrder{.order = *change.order, .last = kMaxOrder});
+Result<> validate_appearance(const EnvironmentUpdate& change) {
+  if (change.sort_order && *change.sort_order > kMaxOrder)
+    return fail(errors::InvalidEnvironmentOrder{.order = *change.sort_order, .last = kMaxOrder});
   if (change.color && !change.color->empty() && !is_environment_color(*change.color)) {
     return fail(errors::InvalidEnvironmentColor{.color = *change.color, .colors = kEnvironmentColors});
   }
@@ -58,21 +58,21 @@ Result<> validate_appearance(const EnvironmentChange& change) {
 }
 
 // Also looks up the offsets of its time zone.
-Result<> prepare_freeze(ServiceContext& services, Freeze& freeze) {
+Result<> prepare_freeze(ServiceContext& services, FreezeWindow& freeze) {
   const Timestamp now = services.clock.wall_time();
-  TRYV(validate_text(services.limits, freeze.reason, "reason of a freeze time"));
-  TRYV(validate_label(freeze.reason, "reason of a freeze time"));
+  TRYV(validate_text_field(services.limits, freeze.reason, "reason of a freeze time"));
+  TRYV(validate_display_text(freeze.reason, "reason of a freeze time"));
   if (freeze.weekly) {
-    TRY(freeze.weekly->offsets, load_utc_offsets(freeze.weekly->zone, now));
-  } else if (freeze.until <= freeze.from) {
-    return fail(errors::FreezeTimeEmpty{.from = format_time(freeze.from), .until = format_time(freeze.until)});
-  } else if (freeze.until <= now) {
-    return fail(errors::FreezeTimeInPast{.until = format_time(freeze.until)});
+    TRY(freeze.weekly->utc_offsets, load_utc_offsets(freeze.weekly->time_zone, now));
+  } else if (freeze.ends_at <= freeze.starts_at) {
+    return fail(errors::FreezeTimeEmpty{.from = format_timestamp(freeze.starts_at), .until = format_timestamp(freeze.ends_at)});
+  } else if (freeze.ends_at <= now) {
+    return fail(errors::FreezeTimeInPast{.until = format_timestamp(freeze.ends_at)});
   }
   return {};
 }
 
-Result<> validate_rollout_rule(const ServiceContext& services, const EnvironmentChange& change) {
+Result<> validate_rollout_rule(const ServiceContext& services, const EnvironmentUpdate& change) {
   for (const std::string& application : change.exempt_applications.value_or(std::vector<std::string>()))
     TRYV(validate_name(application, "application", services.limits.max_name_bytes));
   if (!change.steps || !change.steps->value) return {};
@@ -80,15 +80,15 @@ Result<> validate_rollout_rule(const ServiceContext& services, const Environment
   return prepare_steps(services, GraySteps(), gray);
 }
 
-Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentChange& change) {
+Result<> check_approvals_and_freezes(ServiceContext& services, EnvironmentUpdate& change) {
   constexpr std::uint64_t kMaxApprovals = 10;
   if (change.approvals > kMaxApprovals)
     return fail(errors::InvalidApprovalCount{.approvals = *change.approvals, .limit = kMaxApprovals});
   if (change.freezes) {
-    for (Freeze& freeze : *change.freezes)
+    for (FreezeWindow& freeze : *change.freezes)
       TRYV(prepare_freeze(services, freeze));
   }
-  for (Freeze& freeze : change.added_freezes)
+  for (FreezeWindow& freeze : change.added_freezes)
     TRYV(prepare_freeze(services, freeze));
   return {};
 }
@@ -119,7 +119,7 @@ Task<Result<std::optional<Cluster>>> find_cluster(ServiceContext& services, cons
   co_return it == items.end() ? std::nullopt : std::optional(*it);
 }
 
-Result<> validate_cluster_name(const ClusterRef& cluster, const Limits& limits) {
+Result<> validate_cluster_name(const ClusterRef& cluster, const SizeLimits& limits) {
   TRYV(validate_name(cluster.environment, "environment", limits.max_name_bytes));
   TRYV(validate_name(cluster.application, "application", limits.max_name_bytes));
   return validate_name(cluster.name, "cluster", limits.max_name_bytes);
@@ -197,7 +197,7 @@ bool can_see_scope(const RequestContext& ctx, std::string_view environment, std:
          ctx.caller->has_permission_anywhere(Permission::inspect, environment, application);
 }
 
-Result<> set_config_teams(const ServiceContext& services, const std::string& application, const ConfigTeams& teams,
+Result<> set_config_teams(const ServiceContext& services, const std::string& application, const TeamByConfigName& teams,
                           log::PutApplication& out) {
   for (const auto& [config, team] : teams) {
     TRYV(validate_config_name(config));
@@ -234,14 +234,14 @@ Result<> authorize_list(ServiceContext& services, const RequestContext& ctx, Aud
   return authorize(services, ctx, Permission::read, action, "");
 }
 
-Result<> check_environment_change(ServiceContext& services, const RequestContext& ctx, EnvironmentChange& change) {
+Result<> check_environment_change(ServiceContext& services, const RequestContext& ctx, EnvironmentUpdate& change) {
   TRYV(authorize(services, ctx, Permission::manage_environments, AuditAction::environment_put, change.name,
                  change.name));
   TRYV(validate_new_name(change.name, "environment", services.limits.max_name_bytes));
-  if (change.description) TRYV(validate_text(services.limits, *change.description, "description"));
+  if (change.description) TRYV(validate_text_field(services.limits, *change.description, "description"));
   TRYV(validate_appearance(change));
   if (change.refuse_warnings) TRYV(validate_warning_codes(*change.refuse_warnings));
-  return prepare_change_rules(services, change);
+  return validate_and_resolve_rules(services, change);
 }
 
 struct CopyItem {
@@ -253,9 +253,9 @@ Result<std::vector<CopyItem>> list_copy_items(const ServiceContext& services, co
                                                   const std::string& to) {
   std::vector<CopyItem> items;
   std::uint64_t size = 0;
-  for (view::PackedReleasePtr& release : list_published(services, from + "/")) {
+  for (view::PackedReleasePtr& release : list_published_configs(services, from + "/")) {
     size += release->content_size();
-    ConfigAddress address = ConfigAddress::from_parts(split_address(release->address()));
+    ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
     const bool secret = is_secret(services, address);
     address.environment = to;
     items.push_back({std::move(release), make_content_policy(services, address, secret || is_secret(services, address))});
@@ -272,20 +272,20 @@ Result<> encode_copy(const RequestContext& ctx, const encryption::Keyring* keyri
   const ContentPolicy& policy = config.policy;
   std::string content = read_for_validation(ctx, *source);
   const bool has_values = keyring != nullptr && encryption::has_encrypted_values(content);
-  if ((source->secret || has_values) && !try_reveal(ctx, source->address_text, source->number)) {
+  if ((source->secret || has_values) && !try_reveal_secret(ctx, source->address_text, source->number)) {
     hidden = source->address;
     return {};
   }
-  if (has_values) content = encryption::rescope_values(*keyring, source->address, content, policy.address, "");
+  if (has_values) content = encryption::reencrypt_values_for_target(*keyring, source->address, content, policy.address, "");
   TRY(ContentCheckResult check_result, check_content(policy, source->format, content, source->address_text, deadline));
   check_result.md5 = md5_hex(content);
   check_result.sha256 = sha256_hex(content);
   to_proto(policy.address, *out.mutable_address());
-  copy_type_fields(*source, out);
-  out.set_secret(policy.secret);
-  out.set_flags(source->flags);
-  set_command_warnings(policy.secret, check_result.warnings, out);
-  set_command_content(keyring, policy.address, policy.secret, std::move(content), std::move(check_result), out);
+  copy_format_metadata(*source, out);
+  out.set_secret(policy.is_secret);
+  out.set_flags(source->consul_flags);
+  set_command_warnings(policy.is_secret, check_result.warnings, out);
+  set_command_content(keyring, policy.address, policy.is_secret, std::move(content), std::move(check_result), out);
   return {};
 }
 
@@ -305,7 +305,7 @@ Task<Result<>> plan_copy(ServiceContext& services, const RequestContext& ctx, co
   read.set_revision(request.preview_revision.value_or(copy.revision));
   for (const CopyItem& item : configs) {
     copy.configs.push_back(item.policy.address.to_string());
-    const GrayReleases* const gray = item.source->gray();
+    const GrayReleases* const gray = item.source->gray_releases();
     if (gray != nullptr && !gray->contents().empty()) copy.configs_with_gray_releases.emplace_back(item.source->address());
   }
   std::optional<ConfigAddress> hidden;
@@ -328,8 +328,8 @@ Task<Result<>> add_removals(ServiceContext& services, const RequestContext& ctx,
   out.set_comment("The application was deleted");
   CO_TRY(const auto environments, co_await load_environments(services, ctx));
   for (const Environment& environment : environments) {
-    for (const view::PackedReleasePtr& release : list_published(services, fmt::format("{}/{}/", environment.name, application))) {
-      const ConfigAddress address = ConfigAddress::from_parts(split_address(release->address()));
+    for (const view::PackedReleasePtr& release : list_published_configs(services, fmt::format("{}/{}/", environment.name, application))) {
+      const ConfigAddress address = ConfigAddress::from_parts(split_config_address(release->address()));
       CO_TRYV(authorize(services, ctx, Permission::remove, AuditAction::application_delete, address));
       log::PublishConfigs::Item& item = *out.add_configs();
       to_proto(address, *item.mutable_address());
@@ -345,10 +345,10 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
     if (dependent.kind == "config") addresses.push_back(dependent.name);
   }
   if (addresses.empty()) co_return Result<>{};
-  CO_TRY(const InstanceCounts counts, co_await count_instances(services, ctx, std::move(addresses)));
-  for (const InstanceCount& count : counts.items) {
+  CO_TRY(const CountInstancesResult counts, co_await count_instances(services, ctx, std::move(addresses)));
+  for (const ReleaseInstanceCounts& count : counts.items) {
     if (preview.configs_in_use.empty() || preview.configs_in_use.back().address != count.address) preview.configs_in_use.push_back({.address = count.address});
-    preview.configs_in_use.back().instances += count.states.total();
+    preview.configs_in_use.back().instances += count.state_counts.total();
   }
   preview.instances_incomplete = counts.is_incomplete();
   co_return Result<>{};
@@ -356,7 +356,7 @@ Task<Result<>> add_configs_in_use(ServiceContext& services, const RequestContext
 
 }  // namespace
 
-Result<> prepare_change_rules(ServiceContext& services, EnvironmentChange& change) {
+Result<> validate_and_resolve_rules(ServiceContext& services, EnvironmentUpdate& change) {
   TRYV(check_approvals_and_freezes(services, change));
   return validate_rollout_rule(services, change);
 }
@@ -388,7 +388,7 @@ Task<Result<Environment>> read_environment(ServiceContext& services, const Reque
 // The three functions below return the item after the change. If it was deleted in the meantime, or if the query fails,
 // they return the given values, because the change was successful.
 
-Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentChange change) {
+Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentUpdate change) {
   CO_TRYV(check_environment_change(services, ctx, change));
   log::Command command;
   state::to_proto(change, *command.mutable_put_environment());
@@ -409,7 +409,7 @@ Task<Result<CopyEnvironmentResult>> copy_environment(ServiceContext& services, c
   CO_TRYV(co_await read_environment(services, ctx, request.source));
   CopyEnvironmentResult copy;
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     log::Command command;
     CO_TRYV(co_await plan_copy(services, ctx, request, *command.mutable_put_environment(), copy));
@@ -452,36 +452,36 @@ Task<Result<Application>> read_application(ServiceContext& services, const Reque
   co_return *found;
 }
 
-Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest change) {
+Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest request) {
   log::Command command;
   auto& payload = *command.mutable_put_application();
-  payload.set_name(change.name);
-  if (change.team) payload.set_team(*change.team);
-  if (change.description) payload.set_description(*change.description);
-  CO_TRYV(authorize_shared_application(services, ctx, change));
-  if (!ctx.caller->has_permission(Permission::manage_applications, "", change.name)) {
+  payload.set_name(request.name);
+  if (request.team) payload.set_team(*request.team);
+  if (request.description) payload.set_description(*request.description);
+  CO_TRYV(authorize_shared_application(services, ctx, request));
+  if (!ctx.caller->has_permission(Permission::manage_applications, "", request.name)) {
     CO_TRYV(co_await authorize_new_application(services, ctx, payload));
     payload.set_create_only(true);  // another user may create it before this is committed
   }
-  CO_TRYV(authorize_case_variant(services, ctx, change.name));
-  CO_TRYV(authorize_team_change(services, ctx, change));
-  CO_TRYV(validate_new_name(change.name, "application", services.limits.max_name_bytes));
+  CO_TRYV(authorize_case_variant(services, ctx, request.name));
+  CO_TRYV(authorize_team_change(services, ctx, request));
+  CO_TRYV(validate_new_name(request.name, "application", services.limits.max_name_bytes));
   if (!payload.team().empty()) CO_TRYV(validate_new_name(payload.team(), "team", services.limits.max_name_bytes));
-  CO_TRYV(validate_text(services.limits, payload.description(), "description"));
-  if (change.parsers) {
-    for (const std::string& parser : *change.parsers)
+  CO_TRYV(validate_text_field(services.limits, payload.description(), "description"));
+  if (request.parsers) {
+    for (const std::string& parser : *request.parsers)
       CO_TRYV(lint::resolve_parser(parser));
-    payload.set_readers(fmt::format("{}", fmt::join(*change.parsers, ",")));
+    payload.set_readers(fmt::format("{}", fmt::join(*request.parsers, ",")));
   }
-  if (change.config_teams) CO_TRYV(set_config_teams(services, change.name, *change.config_teams, payload));
-  if (change.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *change.anonymous_read, payload));
-  const Application fallback{.name = change.name,
+  if (request.config_teams) CO_TRYV(set_config_teams(services, request.name, *request.config_teams, payload));
+  if (request.anonymous_read) CO_TRYV(set_anonymous_read(services, ctx, *request.anonymous_read, payload));
+  const Application fallback{.name = request.name,
                           .team = payload.team(),
                           .description = payload.description(),
                           .created_at = services.clock.wall_time(),
-                          .parsers = change.parsers.value_or(std::vector<std::string>())};
+                          .parsers = request.parsers.value_or(std::vector<std::string>())};
   CO_TRY(const CommitResult result, co_await commit_command(services, ctx, std::move(command)));
-  const auto stored = co_await find_application(services, ctx, change.name);
+  const auto stored = co_await find_application(services, ctx, request.name);
   co_return PutResult<Application>{
       .item = stored ? stored->value_or(fallback) : fallback, .created = result.created, .replayed = result.replayed};
 }
@@ -493,7 +493,7 @@ Task<Result<DeleteApplicationResult>> delete_application(ServiceContext& service
   CO_TRYV(validate_name(name, "application", services.limits.max_name_bytes));
   DeleteApplicationResult result{{.name = name, .revision = services.view.revision()}};
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
     log::Command command;
     log::DeleteApplication& payload = *command.mutable_delete_application();
@@ -533,7 +533,7 @@ Task<Result<PutResult<Cluster>>> put_cluster(ServiceContext& services, const Req
                     cluster.environment, cluster.application));
   CO_TRYV(validate_cluster_name(cluster, services.limits));
   CO_TRYV(validate_nfc(cluster_path(cluster), "cluster"));
-  if (description) CO_TRYV(validate_text(services.limits, *description, "description"));
+  if (description) CO_TRYV(validate_text_field(services.limits, *description, "description"));
   log::Command command;
   auto& payload = *command.mutable_put_cluster();
   payload.set_environment(cluster.environment);

@@ -21,14 +21,14 @@ using contract::PutApplicationRequest;
 using contract::ClusterRef;
 
 // Checks the approvals, freeze times and steps, and looks up the offsets of time zones.
-Result<> prepare_change_rules(ServiceContext& services, EnvironmentChange& change);
+Result<> validate_and_resolve_rules(ServiceContext& services, EnvironmentUpdate& change);
 
 // Sorted by `order`, then by name.
 Task<Result<Page<Environment>>> list_environments(ServiceContext& services, const RequestContext& ctx, PageRequest page);
 // For the applications that the caller may read.
 Task<Result<std::vector<state::TeamRulesInfo>>> list_team_rules(ServiceContext& services, const RequestContext& ctx);
 Task<Result<Environment>> read_environment(ServiceContext& services, const RequestContext& ctx, std::string name);
-Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentChange change);
+Task<Result<PutResult<Environment>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentUpdate change);
 struct CopyEnvironmentResult : contract::CopyEnvironmentResponse {
   bool replayed = false;
 };
@@ -41,7 +41,7 @@ Task<Result<CommitResult>> delete_environment(ServiceContext& services, const Re
 // A page may be shorter than its limit, because items that the caller may not see are removed from it.
 Task<Result<Page<Application>>> list_applications(ServiceContext& services, const RequestContext& ctx, PageRequest page);
 Task<Result<Application>> read_application(ServiceContext& services, const RequestContext& ctx, std::string name);
-Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest change);
+Task<Result<PutResult<Application>>> put_application(ServiceContext& services, const RequestContext& ctx, PutApplicationRequest request);
 struct DeleteApplicationResult : contract::DeleteApplicationResponse {
   bool replayed = false;
 };

@@ -7,15 +7,15 @@
 
 namespace cc::service {
 
-void set_command_warnings(bool secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out) {
-  if (!secret && !warnings.empty()) out.set_warnings(serialize_warnings(warnings));
+void set_command_warnings(bool is_secret, const std::vector<lint::Problem>& warnings, log::PublishConfigs::Item& out) {
+  if (!is_secret && !warnings.empty()) out.set_warnings(serialize_warnings(warnings));
 }
 
-void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, bool secret, std::string content,
+void set_command_content(const encryption::Keyring* keyring, const ConfigAddress& address, bool is_secret, std::string content,
                  ContentCheckResult check_result, log::PublishConfigs::Item& out) {
   std::optional<std::string> stored;
-  if (keyring != nullptr && (secret || keyring->size() > 1)) {  // during a rotation, values get the newest key
-    stored = secret ? keyring->encrypt(address.to_string(), content)
+  if (keyring != nullptr && (is_secret || keyring->key_count() > 1)) {  // during a rotation, values get the newest key
+    stored = is_secret ? keyring->encrypt(address.to_string(), content)
                     : encryption::reencrypt_values(*keyring, address.environment + "/" + address.application, content);
   }
   if (stored) {
@@ -38,7 +38,7 @@ void enable_skip_unchanged(const ServiceContext& services, const RequestContext&
       item.set_force_release(true);
     } else if (item.same_content_revision() != 0 && is_secret(services, config)) {  // the answer confirms a guess
       const std::string text = config.to_string();
-      try_reveal(ctx, text, services.view.find_packed(text)->number());
+      try_reveal_secret(ctx, text, services.view.find_packed(text)->number());
     }
   }
   command.set_skip_unchanged(true);
@@ -59,17 +59,17 @@ void set_command_content(const encryption::Keyring* keyring, const ConfigAddress
   out.set_md5(std::move(md5));
 }
 
-Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx, const Release& before,
+Result<std::string> reencrypt_known_values(const encryption::Keyring& keyring, const RequestContext& ctx, const Release& previous_release,
                                    Format format, std::string content, encryption::PlaintextPolicy plaintext_policy,
                                    const Deadline& deadline) {
-  if (!before.revealed_copy) return content;
-  const encryption::Document old{.format = before.format, .content = before.content.unchecked_bytes()};
+  if (!previous_release.revealed_copy) return content;
+  const encryption::Document old{.format = previous_release.format, .content = previous_release.content.unchecked_bytes()};
   const encryption::Document updated{.format = format, .content = content};
-  if (try_reveal(ctx, before.address_text, before.number))
-    return encryption::restore_encrypted_values(keyring, before.address, old, updated, plaintext_policy, deadline);
+  if (try_reveal_secret(ctx, previous_release.address_text, previous_release.number))
+    return encryption::restore_encrypted_values(keyring, previous_release.address, old, updated, plaintext_policy, deadline);
   // The caller sees no key of a secret config, and the error would name one.
-  if (plaintext_policy == encryption::PlaintextPolicy::reject && !before.secret)
-    TRYV(encryption::check_no_plaintext_downgrade(before.address, old, updated, deadline));
+  if (plaintext_policy == encryption::PlaintextPolicy::reject && !previous_release.secret)
+    TRYV(encryption::check_no_plaintext_downgrade(previous_release.address, old, updated, deadline));
   return content;
 }
 
@@ -85,7 +85,7 @@ Result<std::string> preserve_encrypted_values(const encryption::Keyring* keyring
   return content;
 }
 
-Task<Result<ContentCheckResult>> check_and_encrypt(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
+Task<Result<ContentCheckResult>> check_and_encrypt_content(ServiceContext& services, const RequestContext& ctx, const ContentPolicy& policy,
                                             std::string_view name, Format format, std::string& content,
                                             encryption::PlaintextPolicy plaintext_policy) {
   const ConfigAddress& address = policy.address;
@@ -111,7 +111,7 @@ Task<Result<ContentCheckResult>> check_and_encrypt(ServiceContext& services, con
 Result<Draft> reveal_draft(const encryption::Keyring* keyring, const RequestContext& ctx, Draft stored, bool is_config_secret) {
   stored.secret = stored.secret || is_config_secret;
   if (stored.secret) mark_response_private(ctx);
-  if (!stored.secret || ctx.caller->matches_actor(stored.author) || try_reveal(ctx, stored.address, 0))
+  if (!stored.secret || ctx.caller->matches_actor(stored.author) || try_reveal_secret(ctx, stored.address, 0))
     return encryption::decrypt_draft(keyring, std::move(stored));
   mask_draft(stored);
   return stored;
@@ -125,7 +125,7 @@ Result<Draft> decrypt_draft_for_validation(const encryption::Keyring* keyring, c
 
 std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const RequestContext& ctx, const StoredText& stored) {
   if (stored.is_secret) {
-    if (!ctx.caller->matches_actor(stored.author) && !try_reveal(ctx, stored.address, stored.release_number)) return std::nullopt;
+    if (!ctx.caller->matches_actor(stored.author) && !try_reveal_secret(ctx, stored.address, stored.release_number)) return std::nullopt;
     mark_response_private(ctx);
   }
   if (!is_encrypted(stored.content)) return std::string(stored.content);
@@ -137,10 +137,10 @@ std::optional<std::string> reveal_text(const encryption::Keyring* keyring, const
 }
 
 bool can_decrypt(const encryption::Keyring* keyring, std::string_view address) {
-  return keyring == nullptr || keyring->has_data_key(split_address(address).environment);
+  return keyring == nullptr || keyring->has_data_key(split_config_address(address).environment);
 }
 
-std::optional<std::string> decrypt_unguarded(const encryption::Keyring* keyring, std::string_view address,
+std::optional<std::string> decrypt_without_access_check(const encryption::Keyring* keyring, std::string_view address,
                                              std::string_view content) {
   if (!is_encrypted(content)) return std::string(content);
   if (keyring == nullptr) return std::nullopt;

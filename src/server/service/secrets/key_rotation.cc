@@ -17,16 +17,16 @@
 namespace cc::service {
 namespace {
 
-std::vector<contract::ObserverKeys> list_observer_keys(const ServiceContext& services, const encryption::Keyring& keyring) {
+std::vector<contract::ObserverKeyStatus> list_observer_keys(const ServiceContext& services, const encryption::Keyring& keyring) {
   const std::string voter_key = encryption::derive_public_key(services.encryption_key);
-  std::vector<contract::ObserverKeys> result;
+  std::vector<contract::ObserverKeyStatus> result;
   for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
-    if (server.membership != consensus::Membership::observer) continue;
-    contract::ObserverKeys& entry = result.emplace_back();
+    if (server.type != consensus::MemberType::observer) continue;
+    contract::ObserverKeyStatus& entry = result.emplace_back();
     entry.node = server.id;
     entry.has_voter_key = server.encryption_public_key == voter_key;
-    const auto observer = std::ranges::find(keyring.observers(), server.id.text(), &encryption::ObserverGrant::node);
-    if (observer != keyring.observers().end()) entry.environments = observer->environments;
+    const auto observer = std::ranges::find(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id);
+    if (observer != keyring.observer_grants().end()) entry.environments = observer->environments;
   }
   return result;
 }
@@ -37,7 +37,7 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
   const state::Queries queries = services.queries.with_deadline(deadline);
   TRY(const state::StoredKeyring stored, queries.get_keyring());
   // A key that is not in the keyring is listed, too: what needs it is lost.
-  const std::string_view ids = keyring_key_ids(stored.wrapped);
+  const std::string_view ids = keyring_key_ids(stored.wrapped_keyring);
   contract::EncryptionStatus status;
   const auto find_or_add_usage = [&](std::string_view id) -> contract::EncryptionKeyUsage& {
     const std::string hex = to_hex(id);
@@ -46,8 +46,8 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
     const char* const state = ids.ends_with(id) ? "current" : has_key_id(ids, id) ? "old" : "missing";
     return status.key_usage.emplace_back(contract::EncryptionKeyUsage{.id = hex, .state = state});
   };
-  for (std::size_t offset = ids.size(); offset > 0; offset -= kKeyIdSize)
-    find_or_add_usage(ids.substr(offset - kKeyIdSize, kKeyIdSize));
+  for (std::size_t offset = ids.size(); offset > 0; offset -= kKeyIdBytes)
+    find_or_add_usage(ids.substr(offset - kKeyIdBytes, kKeyIdBytes));
   TRYV(queries.for_each_encrypted_item([&](const EncryptedItem& item) {
     const bool is_content = item.kind <= EncryptedItem::Kind::quote;
     for (const std::string& id : keyring.required_key_ids(item)) {
@@ -65,9 +65,9 @@ Result<contract::EncryptionStatus> count_key_usage(const ServiceContext& service
     if (const auto counted = services.archive->for_each_encrypted_item(count, false, deadline); !counted)
       status.archive_error = counted.error().message;
   }
-  status.key_count = ids.size() / kKeyIdSize;
-  status.uses_current_key = encryption::is_wrapped_only_by(stored.wrapped, services.encryption_key);
-  status.old_keys_retired = status.key_count == 1 && keyring.size() == 1 && !(services.has_retired_keys && services.has_retired_keys());
+  status.key_count = ids.size() / kKeyIdBytes;
+  status.uses_current_key = encryption::is_wrapped_only_by(stored.wrapped_keyring, services.encryption_key);
+  status.old_keys_retired = status.key_count == 1 && keyring.key_count() == 1 && !(services.has_retired_keys && services.has_retired_keys());
   return status;
 }
 
@@ -89,8 +89,8 @@ std::vector<std::string> nodes_with_other_key(const ServiceContext& services, co
   const std::string local_key = encryption::derive_public_key(services.encryption_key);
   std::vector<std::string> nodes;
   for (const consensus::Status::MemberStatus& server : services.cluster->status().members) {
-    const bool has_part = server.membership == consensus::Membership::observer &&
-                          std::ranges::count(keyring.observers(), server.id.text(), &encryption::ObserverGrant::node) != 0;
+    const bool has_part = server.type == consensus::MemberType::observer &&
+                          std::ranges::count(keyring.observer_grants(), server.id.text(), &encryption::ObserverGrant::node_id) != 0;
     if (!has_part && server.encryption_public_key != local_key) nodes.push_back(server.id.text());
   }
   return nodes;
@@ -102,7 +102,7 @@ Error encryption_not_ready_error() {
   return errors::EncryptionNotReady{};
 }
 
-Task<Result<contract::EncryptionStatus>> encryption_status(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& services, const RequestContext& ctx) {
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::encryption_status, ""));
   co_return co_await compute_encryption_status(services, ctx);
 }
@@ -116,8 +116,8 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
   if (!keyring) co_return fail(encryption_not_ready_error());
   if (!keyring->has_root_keys()) co_return fail(errors::EncryptionStatusAtObserver{});
   // An older keyring than the stored one would lose a key. For a newer one, the log refuses the command.
-  if (!keyring_key_ids(stored.wrapped).ends_with(keyring->latest_key_id())) co_return fail(errors::KeyringChangedMeanwhile{});
-  if (keyring->size() >= encryption::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->size()});
+  if (!keyring_key_ids(stored.wrapped_keyring).ends_with(keyring->latest_key_id())) co_return fail(errors::KeyringChangedMeanwhile{});
+  if (keyring->key_count() >= encryption::Keyring::kMaxKeys) co_return fail(errors::TooManyOldKeys{.count = keyring->key_count()});
   if (const auto others = nodes_with_other_key(services, *keyring); !others.empty())
     co_return fail(errors::RotationNodesNotReady{.nodes = others});
   log::Command command;
@@ -129,7 +129,7 @@ Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(Servic
   // The rotation has happened, also if the state is too large to be counted now.
   auto status = co_await compute_encryption_status(services, ctx);
   co_return PutResult<contract::EncryptionStatus>{
-      .item = std::move(status).value_or(contract::EncryptionStatus{.key_count = keyring->size() + 1, .uses_current_key = true}),
+      .item = std::move(status).value_or(contract::EncryptionStatus{.key_count = keyring->key_count() + 1, .uses_current_key = true}),
       .replayed = outcome.is_duplicate()};
 }
 

@@ -16,7 +16,7 @@ namespace cc::service {
 Error encryption_not_ready_error();
 
 // Both require the permission `operate`.
-Task<Result<contract::EncryptionStatus>> encryption_status(ServiceContext& services, const RequestContext& ctx);
+Task<Result<contract::EncryptionStatus>> read_encryption_status(ServiceContext& services, const RequestContext& ctx);
 // Adds a new key for encryption. Afterwards only this node's security.encryption_key decrypts the keyring. The leader
 // then encrypts everything again, and retires the older keys: server/node/leader/keyring_job.h.
 Task<Result<PutResult<contract::EncryptionStatus>>> rotate_encryption_key(ServiceContext& services, const RequestContext& ctx);

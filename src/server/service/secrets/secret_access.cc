@@ -21,8 +21,8 @@ namespace {
 
 struct SecretAccessLog {
   identity::CallerPtr caller{};
-  std::set<Reveal> revealed{};         // by a user; for other callers no records are written
-  std::vector<Reveal> unrecorded{};  // those of `revealed` that are not on a disk yet
+  std::set<SecretReveal> revealed{};         // by a user; for other callers no records are written
+  std::vector<SecretReveal> unrecorded{};  // those of `revealed` that are not on a disk yet
   std::string validating{};             // the hidden config that is being checked; "": none
   std::string denied{};             // a hidden config that was opened; "": none
   std::optional<Error> decryption_error{};
@@ -30,7 +30,7 @@ struct SecretAccessLog {
 };
 
 const std::string& mask_text() {
-  static const std::string kText(kMask);
+  static const std::string kText(kSecretMask);
   return kText;
 }
 
@@ -51,11 +51,11 @@ bool is_audited_caller(const identity::Caller& caller) {
   return caller.kind == identity::Caller::Kind::user;
 }
 
-bool try_reveal_in_scope(const RequestContext& ctx, const AddressParts& scope, std::string_view target, ReleaseNumber release_number) {
+bool try_reveal_in_scope(const RequestContext& ctx, const ConfigAddressParts& scope, std::string_view target, ReleaseNumber release_number) {
   if (!ctx.caller->has_permission(Permission::reveal, scope.environment, scope.application)) return false;
   SecretAccessLog* const access_log = get_or_create_access_log(ctx);
   if (access_log == nullptr || !is_audited_caller(*ctx.caller)) return true;
-  Reveal reveal{.target = std::string(target), .release_number = release_number};
+  SecretReveal reveal{.target = std::string(target), .release_number = release_number};
   if (access_log->is_closed) return access_log->revealed.contains(reveal);
   if (access_log->revealed.insert(reveal).second) access_log->unrecorded.push_back(std::move(reveal));
   return true;
@@ -76,13 +76,13 @@ bool was_revealed(const std::any* any, const Release& release) {
   if (is_encrypted(release.content.unchecked_bytes())) return false;
   const auto* const access_log = std::any_cast<SecretAccessLog>(any);
   return access_log != nullptr && access_log->caller->has_permission(Permission::reveal, release.address.environment, release.address.application) &&
-         (!is_audited_caller(*access_log->caller) || access_log->revealed.contains(Reveal{release.address_text, release.number}));
+         (!is_audited_caller(*access_log->caller) || access_log->revealed.contains(SecretReveal{release.address_text, release.number}));
 }
 
 }  // namespace
 
 bool is_masked(const Release& release) {
-  return release.secret && !release.deleted && release.sha256.empty() && release.content.unchecked_bytes() == kMask;
+  return release.secret && !release.deleted && release.sha256.empty() && release.content.unchecked_bytes() == kSecretMask;
 }
 
 Result<> check_decryptable(const Release& release) {
@@ -99,7 +99,7 @@ const std::string& reveal_content(const RequestContext& ctx, const Release& rele
   if (!needs_reveal(release)) return release.content.unchecked_bytes();
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   const bool can_record = ctx.secret_accesses != nullptr || !is_audited_caller(*ctx.caller);
-  if (can_record && try_reveal(ctx, release.address_text, release.number)) return release.content.unchecked_bytes();
+  if (can_record && try_reveal_secret(ctx, release.address_text, release.number)) return release.content.unchecked_bytes();
   if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->denied = release.address_text;
   return mask_text();
 }
@@ -125,14 +125,14 @@ const std::string& read_for_validation(const RequestContext& ctx, const Release&
 const std::string& read_for_validation(const RequestContext& ctx, const Release& release, ContentPolicy& policy) {
   if (fail_if_undecryptable(ctx, release)) return mask_text();
   if (needs_reveal(release)) {
-    policy.secret = true;
-    if (!try_reveal(ctx, release.address_text, release.number)) policy.redact_errors = true;
+    policy.is_secret = true;
+    if (!try_reveal_secret(ctx, release.address_text, release.number)) policy.redact_errors = true;
   }
   return release.content.unchecked_bytes();
 }
 
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
-  if (try_reveal(ctx, address, release_number)) return;
+  if (try_reveal_secret(ctx, address, release_number)) return;
   if (SecretAccessLog* const access_log = get_or_create_access_log(ctx)) access_log->validating = address;
 }
 
@@ -145,8 +145,8 @@ bool is_validating_hidden_content(const RequestContext& ctx) {
   return access_log != nullptr && !access_log->validating.empty();
 }
 
-bool try_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
-  return try_reveal_in_scope(ctx, split_address(address), address, release_number);
+bool try_reveal_secret(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number) {
+  return try_reveal_in_scope(ctx, split_config_address(address), address, release_number);
 }
 
 bool try_reveal_values(const RequestContext& ctx, std::string_view environment, std::string_view application) {
@@ -165,7 +165,7 @@ void set_decryption_error(const RequestContext& ctx, Error error) {
 std::vector<std::string> list_unpublished_reveals(const RequestContext& ctx) {
   std::vector<std::string> configs;
   if (const SecretAccessLog* const access_log = find_access_log(ctx)) {
-    for (const Reveal& entry : access_log->revealed) {
+    for (const SecretReveal& entry : access_log->revealed) {
       if (entry.release_number == 0) configs.push_back(entry.target);
     }
   }

@@ -21,7 +21,7 @@ struct RequestContext;
 struct ContentPolicy;
 struct ServiceContext;
 
-inline constexpr std::string_view kMask = "***";
+inline constexpr std::string_view kSecretMask = "***";
 // Whether the release is a masked copy: see mask_unless_permitted().
 bool is_masked(const Release& release);
 // get_keyring::not_served() if this node is an observer that cannot decrypt the content. Such a content opens as a hidden
@@ -30,13 +30,13 @@ Result<> check_decryptable(const Release& release);
 // Whether the caller may not see the content.
 bool is_hidden_from_caller(const RequestContext& ctx, const Release& release);
 
-// The bytes. If they are hidden from the caller, it returns kMask, and the request fails: it gets no answer from its
-// handler and makes no change. To answer such a caller, ask is_hidden_from_caller() first. A masked copy opens as kMask for all.
+// The bytes. If they are hidden from the caller, it returns kSecretMask, and the request fails: it gets no answer from its
+// handler and makes no change. To answer such a caller, ask is_hidden_from_caller() first. A masked copy opens as kSecretMask for all.
 const std::string& reveal_content(const RequestContext& ctx, const Release& release);
-// The bytes if the request with this note has opened them, or if they are not secret; otherwise kMask. For the work
+// The bytes if the request with this note has opened them, or if they are not secret; otherwise kSecretMask. For the work
 // on an answer that other requests share, or that goes on after the note was closed.
 const std::string& content_if_revealed(const std::any& secret_accesses, const Release& release);
-// The bytes if they are not secret; otherwise kMask.
+// The bytes if they are not secret; otherwise kSecretMask.
 const std::string& content_if_public(const Release& release);
 // is_blank_text() of the content, also of a secret one: a blank content is no secret.
 bool has_blank_content(const Release& release);
@@ -53,10 +53,10 @@ const std::string& read_for_validation(const RequestContext& ctx, const Release&
 
 // For a secret that is not the content of a Release: a checksum, a comment, a cached answer. Returns whether the caller
 // may see the secrets of `address`, and notes the access if so. `release_number`: 0 if it is of no release.
-bool try_reveal(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
+bool try_reveal_secret(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
 // The same for the encrypted values of an application, outside of a config.
 bool try_reveal_values(const RequestContext& ctx, std::string_view environment, std::string_view application);
-// Like try_reveal(), for work that goes on if it returns false: see read_for_validation().
+// Like try_reveal_secret(), for work that goes on if it returns false: see read_for_validation().
 void begin_secret_validation(const RequestContext& ctx, std::string_view address, ReleaseNumber release_number);
 // The answer has a secret that needs no record, such as the caller's own draft. It must not be cached or compressed.
 void mark_response_private(const RequestContext& ctx);

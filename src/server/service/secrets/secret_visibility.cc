@@ -19,16 +19,16 @@ ReleasePtr masked_copy(ReleasePtr release) {
   // Not a copy of the whole release, which has the content in several forms.
   auto masked = std::make_shared<Release>();
   static_cast<ReleaseInfo&>(*masked) = static_cast<const ReleaseInfo&>(*release);
-  masked->size = 0;
+  masked->size_bytes = 0;
   masked->md5.clear();
   masked->sha256.clear();
-  masked->warnings.clear();
+  masked->warnings_json.clear();
   masked->encrypted_data_key.clear();
   masked->address = release->address;
-  masked->content = kMask;
+  masked->content = kSecretMask;
   masked->etag = fmt::format("\"{}{}\"", release->revision, kMaskedEtagSuffix);
   masked->create_revision = release->create_revision;
-  masked->flags = release->flags;
+  masked->consul_flags = release->consul_flags;
   masked->gray_name = release->gray_name;
   return masked;
 }
@@ -75,7 +75,7 @@ ReleasePtr with_encrypted_values(ReleasePtr release) {
   return encrypted;
 }
 
-ReleasePtr apply_current_secrecy(const ServiceContext& services, ReleasePtr release) {
+ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release) {
   if (!release || release->deleted || release->secret || !is_secret(services, release->address)) return release;
   auto secret = std::make_shared<Release>(*release);
   secret->secret = true;
@@ -83,12 +83,12 @@ ReleasePtr apply_current_secrecy(const ServiceContext& services, ReleasePtr rele
 }
 
 Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext& ctx, ReleasePtr release) {
-  release = apply_current_secrecy(services, std::move(release));
+  release = inherit_secret_flag(services, std::move(release));
   if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
   if (release->secret && ctx.caller->kind == identity::Caller::Kind::anonymous)
     return reveal_or_deny(services, ctx, std::move(release));
   if (can_reveal(*ctx.caller, release->address)) TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  if (!try_reveal(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
+  if (!try_reveal_secret(ctx, release->address_text, release->number)) return masked_copy(std::move(release));
   return release->revealed_copy ? release->revealed_copy : release;
 }
 
@@ -96,7 +96,7 @@ Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext
   if (!release || !(release->secret || release->revealed_copy) || release->deleted) return release;
   if (release->secret) TRYV(authorize(services, ctx, Permission::reveal, AuditAction::config_reveal, release->address));
   TRYV(check_decryptable(*decrypt_values_if_permitted(*ctx.caller, release)));
-  return try_reveal(ctx, release->address_text, release->number) && release->revealed_copy ? release->revealed_copy : release;
+  return try_reveal_secret(ctx, release->address_text, release->number) && release->revealed_copy ? release->revealed_copy : release;
 }
 
 bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
@@ -104,7 +104,7 @@ bool is_secret(const ServiceContext& services, const ConfigAddress& address) {
   return latest != nullptr && latest->secret();
 }
 
-Result<> authorize_secrecy_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret) {
+Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret) {
   if (secret.value_or(true) || !is_secret(services, address)) return {};
   return authorize(services, ctx, Permission::reveal, AuditAction::config_publish, address);
 }
@@ -122,8 +122,8 @@ bool is_draft_hidden(const ServiceContext& services, const RequestContext& ctx, 
 }
 
 void mask_draft(Draft& draft) {
-  draft.content = kMask;
-  draft.size = 0;
+  draft.content = kSecretMask;
+  draft.size_bytes = 0;
   draft.md5.clear();
 }
 
@@ -131,19 +131,19 @@ void hide_checksums(const ServiceContext& services, const RequestContext& ctx, R
   const view::PackedRelease* const latest = services.view.find_packed(info.address_text);
   if (latest != nullptr && latest->secret()) info.secret = true;
   if (!info.secret || info.deleted) return;
-  info.warnings.clear();
+  info.warnings_json.clear();
   const ReleasePtr published = services.view.find(info.address_text);
   const bool is_visible = published && published->revision == info.revision && published->number == info.number &&
                      try_reveal_metadata(ctx, published->address);
-  info.size = is_visible ? published->content.size() : 0;
+  info.size_bytes = is_visible ? published->content.size() : 0;
   info.md5 = is_visible ? published->md5 : "";
   info.sha256 = is_visible ? published->sha256 : "";
 }
 
 Result<> check_not_masked(std::string_view content, std::string_view name) {
   const auto lines = split(content, '\n');
-  if (std::ranges::none_of(lines, [](std::string_view line) { return trim(line) == kMask; })) return {};
-  return fail(errors::SecretContentIsMasked{.name = name, .mask = kMask});
+  if (std::ranges::none_of(lines, [](std::string_view line) { return trim(line) == kSecretMask; })) return {};
+  return fail(errors::SecretContentIsMasked{.name = name, .mask = kSecretMask});
 }
 
 }  // namespace cc::service

@@ -1,5 +1,5 @@
 // What callers get in place of secrets. A secret content requires the permission `reveal_or_deny` (secret_access.h). Other
-// callers get kMask, without checksums and size, since these reveal short secrets. Anonymous callers get nothing.
+// callers get kSecretMask, without checksums and size, since these reveal short secrets. Anonymous callers get nothing.
 #pragma once
 
 #include <optional>
@@ -33,17 +33,17 @@ ReleasePtr decrypt_values_if_permitted(const identity::Caller& caller, ReleasePt
 // Keeps encrypted values encrypted.
 ReleasePtr with_encrypted_values(ReleasePtr release);
 // Marks a release as secret if its config is secret now, so that older releases are hidden, too.
-ReleasePtr apply_current_secrecy(const ServiceContext& services, ReleasePtr release);
+ReleasePtr inherit_secret_flag(const ServiceContext& services, ReleasePtr release);
 
 // mask_unless_permitted() and decrypt_values_if_permitted(), for responses with content. Opens it. unauthenticated for an anonymous caller.
 Result<ReleasePtr> reveal_or_mask(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
-// For protocols whose clients would use kMask as the content: refuses callers without the permission. Opens it.
+// For protocols whose clients would use kSecretMask as the content: refuses callers without the permission. Opens it.
 Result<ReleasePtr> reveal_or_deny(ServiceContext& services, const RequestContext& ctx, ReleasePtr release);
 
 // Whether the config is secret, or was secret when it was deleted.
 bool is_secret(const ServiceContext& services, const ConfigAddress& address);
 // secret=false makes the content of drafts visible: it requires the permission `reveal_or_deny`.
-Result<> authorize_secrecy_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret);
+Result<> authorize_secret_flag_change(ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address, std::optional<bool> secret);
 // Whether publishing unchanged content may be skipped. Not allowed for a caller who may not see it, because the result
 // would confirm a guess.
 bool can_skip_unchanged(const ServiceContext& services, const RequestContext& ctx, const ConfigAddress& address);
@@ -57,7 +57,7 @@ void mask_draft(Draft& draft);
 // release stay.
 void hide_checksums(const ServiceContext& services, const RequestContext& ctx, ReleaseInfo& info);
 
-// invalid_argument when the content of a secret config has a line with kMask: a masked response was edited.
+// invalid_argument when the content of a secret config has a line with kSecretMask: a masked response was edited.
 Result<> check_not_masked(std::string_view content, std::string_view name);
 
 }  // namespace cc::service

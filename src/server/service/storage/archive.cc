@@ -17,7 +17,7 @@ Result<> require_archive(const ServiceContext& services) {
 
 }  // namespace
 
-Task<Result<ProjectionStatus>> archive_status(ServiceContext& services, const RequestContext& ctx) {
+Task<Result<ProjectionStatus>> read_archive_status(ServiceContext& services, const RequestContext& ctx) {
   CO_TRYV(require_login(services, ctx, AuditAction::archive_status));
   CO_TRYV(require_archive(services));
   co_return services.archive->status(services.view.revision());
@@ -27,7 +27,7 @@ Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& serv
   CO_TRYV(authorize(services, ctx, Permission::operate, AuditAction::archive_verify, "archive"));
   CO_TRYV(require_archive(services));
   co_return co_await run_on_worker(services, ctx, WorkKind::archive_query,
-                               [&](const Deadline& deadline) { return services.archive->verify(after, deadline); });
+                               [&](const Deadline& deadline) { return services.archive->verify_batch(after, deadline); });
 }
 
 Task<Result<CommitResult>> rebuild_archive(ServiceContext& services, const RequestContext& ctx) {
@@ -38,7 +38,7 @@ Task<Result<CommitResult>> rebuild_archive(ServiceContext& services, const Reque
   CO_TRYV(co_await await_read_barrier(services, ctx.deadline));
   CO_TRYV(co_await run_on_worker(services, ctx, WorkKind::archive_query, [&](const Deadline& deadline) -> Result<> {
     TRYV(services.log.flush(deadline.remaining()));
-    return services.archive->rebuild(deadline);
+    return services.archive->request_rebuild(deadline);
   }));
   record_audit(services, ctx, ctx.caller->name, AuditAction::archive_rebuild, "archive");
   co_return CommitResult{.revision = services.view.revision()};

@@ -11,7 +11,7 @@
 namespace cc::service {
 
 // Requires a login. This and the functions below return not_found when the node has no archive.
-Task<Result<ProjectionStatus>> archive_status(ServiceContext& services, const RequestContext& ctx);
+Task<Result<ProjectionStatus>> read_archive_status(ServiceContext& services, const RequestContext& ctx);
 
 // Requires the permission `operate`. Verifies one part, beginning at a position.
 Task<Result<archive::Archive::VerifyResult>> verify_archive(ServiceContext& services, const RequestContext& ctx, state::FeedPosition after);

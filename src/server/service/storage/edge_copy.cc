@@ -6,7 +6,7 @@
 
 namespace cc::service {
 
-Result<ProjectionStatus> edge_copy_status(ServiceContext& services, const RequestContext& ctx) {
+Result<ProjectionStatus> read_edge_copy_status(ServiceContext& services, const RequestContext& ctx) {
   TRYV(require_login(services, ctx, AuditAction::edge_status));
   if (services.edge_copy == nullptr) {
     return fail(errors::EdgeCopyNotConfigured{});

@@ -8,6 +8,6 @@
 namespace cc::service {
 
 // Requires a login or an access key. not_found when this node has no Redis.
-Result<ProjectionStatus> edge_copy_status(ServiceContext& services, const RequestContext& ctx);
+Result<ProjectionStatus> read_edge_copy_status(ServiceContext& services, const RequestContext& ctx);
 
 }  // namespace cc::service

@@ -46,12 +46,12 @@ contract::SubscriptionResponse describe_subscription(const encryption::Keyring* 
           .receiver_type = std::string(to_string(subscription.receiver_type)),
           .language = std::string(to_string(subscription.language)),
           .include_values = subscription.include_values,
-          .address = receiver ? notifications::redact_address(receiver->receiver_type, receiver->address) : std::string(),
+          .address = receiver ? notifications::redact_receiver_address(receiver->receiver_type, receiver->address) : std::string(),
           .is_signed = !subscription.secret.empty(),
           .created_by = subscription.created_by,
           .created_at = subscription.created_at,
           .paused = subscription.paused,
-          .failure = subscription.failure.attempts != 0 ? std::optional(subscription.failure) : std::nullopt};
+          .failure = subscription.failure.attempt_count != 0 ? std::optional(subscription.failure) : std::nullopt};
 }
 
 Task<Result<std::optional<Subscription>>> find_subscription(ServiceContext& services, const RequestContext& ctx,
@@ -70,13 +70,13 @@ Task<Result<Subscription>> require_subscription(ServiceContext& services, const 
   CO_TRY(auto found, co_await find_subscription(services, ctx, name));
   if (!found) co_return fail(errors::UnknownSubscription{.name = name});
   CO_TRYV(
-      mask_denial(authorize_subscription(services, ctx, *found, action), errors::UnknownSubscription{.name = name}));
+      mask_denial_as_not_found(authorize_subscription(services, ctx, *found, action), errors::UnknownSubscription{.name = name}));
   co_return *std::move(found);
 }
 
 const notifications::Options& notification_options(const ServiceContext& services) {
   static const notifications::Options kDefaults{};
-  return services.notifications == nullptr ? kDefaults : *services.notifications;
+  return services.notification_options == nullptr ? kDefaults : *services.notification_options;
 }
 
 Result<> validate_subscription(const ServiceContext& services, const Subscription& subscription) {
@@ -114,7 +114,7 @@ Result<SubscriptionPlan> plan_subscription(const ServiceContext& services, const
   plan.receiver.address = change.address.value_or(plan.receiver.address);
   plan.receiver.secret = change.secret.value_or(plan.receiver.secret);
   if (subscription.receiver_type == ReceiverType::webhook && plan.receiver.secret.empty()) {
-    plan.receiver.secret = notifications::make_webhook_secret();
+    plan.receiver.secret = notifications::generate_webhook_secret();
     plan.new_secret = plan.receiver.secret;
   }
   TRYV(notifications::validate_receiver(notification_options(services), plan.receiver));
@@ -132,9 +132,9 @@ log::Command make_subscription_command(const encryption::Keyring& keyring, const
   payload.set_receiver_type(std::string(to_string(subscription.receiver_type)));
   payload.set_language(std::string(to_string(subscription.language)));
   payload.set_include_values(subscription.include_values);
-  payload.set_url(notifications::encrypt_address(keyring, subscription.name, plan.receiver.address));
+  payload.set_url(notifications::encrypt_receiver_address(keyring, subscription.name, plan.receiver.address));
   if (!plan.receiver.secret.empty())
-    payload.set_secret(notifications::encrypt_secret(keyring, subscription.name, plan.receiver.secret));
+    payload.set_secret(notifications::encrypt_receiver_secret(keyring, subscription.name, plan.receiver.secret));
   payload.set_expected_revision(subscription.revision);
   return command;
 }
@@ -142,11 +142,11 @@ log::Command make_subscription_command(const encryption::Keyring& keyring, const
 // After the receiver has accepted a test, the leader sends the message that is failing now, and does not wait for the
 // next attempt.
 Task<> retry_failing_delivery(ServiceContext& services, RequestContext ctx, const Subscription& subscription) {
-  if (subscription.failure.attempts == 0) co_return;
+  if (subscription.failure.attempt_count == 0) co_return;
   const auto waiting = co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-    return queries.list_deliveries(subscription.name, Delivery::State::waiting, {.limit = 1, .cursor = {}});
+    return queries.list_deliveries(subscription.name, NotificationDelivery::State::waiting, {.limit = 1, .cursor = {}});
   });
-  if (!waiting || waiting->items.empty() || waiting->items.front().first_audit_id <= subscription.audit_position) co_return;
+  if (!waiting || waiting->items.empty() || waiting->items.front().first_audit_id <= subscription.last_processed_audit_id) co_return;
   ctx.idempotency_key.clear();  // that of the test
   // If this fails, the message is sent later.
   static_cast<void>(co_await retry_deliveries(services, ctx, subscription.name, {waiting->items.front().first_audit_id}));
@@ -162,7 +162,7 @@ Task<Result<Page<contract::SubscriptionResponse>>> list_subscriptions(ServiceCon
   CO_TRY(auto found, paginate_by_name(
                          subscriptions, page, [](const Subscription& subscription) -> const std::string& { return subscription.name; },
                          [&](const Subscription& subscription) { return can_manage_subscription(*ctx.caller, subscription); }));
-  Page<contract::SubscriptionResponse> out{.items = {}, .next = std::move(found.next)};
+  Page<contract::SubscriptionResponse> out{.items = {}, .next_cursor = std::move(found.next_cursor)};
   for (const Subscription& subscription : found.items)
     out.items.push_back(describe_subscription(services.keyring.get(), subscription));
   co_return out;
@@ -174,27 +174,27 @@ Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& s
 }
 
 Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
-                                                                        contract::PutSubscriptionRequest change) {
+                                                                        contract::PutSubscriptionRequest request) {
   CO_TRYV(authorize_anywhere(services, ctx, Permission::manage_applications, AuditAction::subscription_put));
   if (!services.keyring) co_return fail(encryption_not_ready_error());
   Result<log::Outcome> outcome;
-  ProposalRetry retry;
+  ProposalRetryPolicy retry;
   do {
-    CO_TRY(const auto before, co_await find_subscription(services, ctx, change.name));
+    CO_TRY(const auto before, co_await find_subscription(services, ctx, request.name));
     // Only a request that could create a subscription shows that the name is taken.
     const bool is_hidden = before && !can_manage_subscription(*ctx.caller, *before);
     CO_TRY(const SubscriptionPlan plan,
-           plan_subscription(services, change, is_hidden ? std::optional<Subscription>() : before));
+           plan_subscription(services, request, is_hidden ? std::optional<Subscription>() : before));
     CO_TRYV(authorize_subscription(services, ctx, plan.subscription, AuditAction::subscription_put));
     if (is_hidden && !authorize_subscription(services, ctx, *before, AuditAction::subscription_put)) {
-      co_return fail(errors::SubscriptionNameTaken{.name = change.name});
+      co_return fail(errors::SubscriptionNameTaken{.name = request.name});
     }
     outcome = co_await propose(services, ctx, make_subscription_command(*services.keyring, plan));
   } while (co_await retry.should_retry(services, ctx, outcome));
   if (!outcome) co_return fail(std::move(outcome).error());
   if (ctx.dry_run) co_return PutResult<contract::PutSubscriptionResponse>{};
   // Read again, because its secret can be that of an earlier request with the same idempotency key.
-  CO_TRY(const auto stored, co_await find_subscription(services, ctx, change.name));
+  CO_TRY(const auto stored, co_await find_subscription(services, ctx, request.name));
   if (!stored) co_return fail(errors::SubscriptionDeletedMeanwhile{});
   PutResult<contract::PutSubscriptionResponse> out{.item = {describe_subscription(services.keyring.get(), *stored), {}},
                                                .created = outcome->created(),
@@ -217,14 +217,14 @@ Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const R
   // Accepted although there is no such subscription: the request is repeated, and the log has its first result.
   if (!found && !accepted) co_return fail(errors::UnknownSubscription{.name = name});
   if (found)
-    CO_TRYV(mask_denial(authorize_subscription(services, ctx, *found, AuditAction::subscription_delete),
+    CO_TRYV(mask_denial_as_not_found(authorize_subscription(services, ctx, *found, AuditAction::subscription_delete),
                          errors::UnknownSubscription{.name = name}));
   co_return co_await commit_command(services, ctx, std::move(command));
 }
 
 Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx, std::string name) {
   CO_TRY(const Subscription found, co_await require_subscription(services, ctx, name, AuditAction::subscription_test));
-  if (services.notifications == nullptr || !services.notifications->enabled)
+  if (services.notification_options == nullptr || !services.notification_options->enabled)
     co_return fail(errors::NotificationsDisabledOnNode{});
   CO_TRY(const auto receiver, notifications::decrypt_receiver(services.keyring.get(), found));
   const notifications::ChangeEvent change{.record = {.time = services.clock.wall_time(),
@@ -235,8 +235,8 @@ Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContex
                                                 .target = name,
                                                 .outcome = "done",
                                                 .message = {},
-                                                .before = {},
-                                                .after = {}}};
+                                                .before_json = {},
+                                                .after_json = {}}};
   const auto send_test = [&](const Deadline&) -> Result<contract::TestSubscriptionResponse> {
     notifications::MessageSender sender(notification_options(services), services.cluster_id, services.clock);
     const auto attempt = sender.send(receiver, {&change, 1}, "test-" + ctx.request_id, {});
@@ -248,8 +248,8 @@ Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContex
   co_return tested;
 }
 
-Task<Result<Page<Delivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
-                                             std::optional<Delivery::State> state, PageRequest page) {
+Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
+                                             std::optional<NotificationDelivery::State> state, PageRequest page) {
   CO_TRYV(co_await require_subscription(services, ctx, name, AuditAction::subscription_read));
   co_return co_await query_state(services, ctx, WorkKind::query,
                                  [&](const state::Queries& queries) { return queries.list_deliveries(name, state, page); });

@@ -24,7 +24,7 @@ Task<Result<contract::SubscriptionResponse>> read_subscription(ServiceContext& s
 
 // With RequestContext::dry_run the result is empty.
 Task<Result<PutResult<contract::PutSubscriptionResponse>>> put_subscription(ServiceContext& services, const RequestContext& ctx,
-                                                                        contract::PutSubscriptionRequest change);
+                                                                        contract::PutSubscriptionRequest request);
 Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Sends a test message immediately, from this node. If the receiver accepts it, a message that it has not accepted
@@ -32,8 +32,8 @@ Task<Result<CommitResult>> delete_subscription(ServiceContext& services, const R
 Task<Result<contract::TestSubscriptionResponse>> test_subscription(ServiceContext& services, const RequestContext& ctx, std::string name);
 
 // Latest first.
-Task<Result<Page<Delivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
-                                             std::optional<Delivery::State> state, PageRequest page);
+Task<Result<Page<NotificationDelivery>>> list_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
+                                             std::optional<NotificationDelivery::State> state, PageRequest page);
 // Schedules a retry of these deliveries; without any, of all failed ones and of the one that is failing now.
 Task<Result<CommitResult>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, std::string name,
                                              std::vector<std::uint64_t> delivery_ids);

@@ -24,7 +24,7 @@ Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestC
     std::erase_if(releases, [](const view::PackedReleasePtr& release) { return release->secret(); });
   for (view::PackedReleasePtr& release : releases) {
     if (!release->secret()) continue;
-    if (!try_reveal(ctx, release->address(), release->number())) {
+    if (!try_reveal_secret(ctx, release->address(), release->number())) {
       release = view::PackedRelease::pack(mask_unless_permitted(*ctx.caller, release->unpack()));
     } else if (!can_decrypt(keyring, release->address())) {
       TRYV(check_decryptable(*release->unpack()));
@@ -34,7 +34,7 @@ Result<> mask_hidden_releases(const encryption::Keyring* keyring, const RequestC
 }
 
 // An import has the same limit, and holds everything in memory.
-Result<> check_export_size(const Limits& limits, const std::vector<view::PackedReleasePtr>& releases) {
+Result<> check_export_size(const SizeLimits& limits, const std::vector<view::PackedReleasePtr>& releases) {
   std::uint64_t total = 0;
   for (const view::PackedReleasePtr& release : releases)
     total += release->content_size();
@@ -64,7 +64,7 @@ Result<> ExportStream::add(const Release& release) {
   manifest_.configs.emplace(name, ManifestEntry{.format = release.format,
                                                .secret = release.secret,
                                                .revision = release.revision,
-                                               .md5 = is_masked(release) ? md5_hex(kMask) : release.md5,
+                                               .md5 = is_masked(release) ? md5_hex(kSecretMask) : release.md5,
                                                .declared_type = release.declared_type,
                                                .encrypted_data_key = release.encrypted_data_key});
   return {};

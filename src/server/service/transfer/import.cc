@@ -39,7 +39,7 @@ namespace json = boost::json;
 
 constexpr std::size_t kMaxListedErrors = 100;
 constexpr std::size_t kMaxQuotedCommentBytes = 80;  // bytes
-// For one I/O thread. Each import may hold Limits::max_transfer_bytes in memory until it is committed.
+// For one I/O thread. Each import may hold SizeLimits::max_transfer_bytes in memory until it is committed.
 constexpr unsigned kMaxConcurrentImports = 2;
 
 // One file of an import.
@@ -140,7 +140,7 @@ void add_removed(const ServiceContext& services, const std::string& prefix, cons
 std::vector<PublishedConfig> take_masked(std::vector<ImportFile>& files) {
   std::vector<PublishedConfig> masked;
   std::erase_if(files, [&](const ImportFile& file) {
-    if (file.removed || !file.exists() || !file.published->secret || trim(file.content) != kMask) return false;
+    if (file.removed || !file.exists() || !file.published->secret || trim(file.content) != kSecretMask) return false;
     masked.push_back({.address = file.address.to_string(),
                     .release_number = file.published->number,
                     .revision = file.published->revision,
@@ -165,13 +165,13 @@ Revision max_manifest_revision(const ExportManifest& manifest) {
 Error newer_change_error(const ImportFile& file) {
   if (!file.published) return errors::ImportConfigGone{};
   const Release& latest = *file.published;
-  const std::string time = format_time(latest.time);
+  const std::string time = format_timestamp(latest.published_at);
   Error error = errors::ImportConfigPublished{.author = latest.author, .version = latest.number, .time = time};
   if (latest.deleted) error = errors::ImportConfigDeleted{.author = latest.author, .time = time};
   if (!latest.comment.empty())
     error = std::move(error).with_advice(
         errors::ImportReleaseComment{.comment = escape_unprintable(latest.comment, kMaxQuotedCommentBytes)});
-  error.details = json::serialize(json::object{{"key", latest.address_text},
+  error.details_json = json::serialize(json::object{{"key", latest.address_text},
                                                {"revision", latest.revision},
                                                {"version", latest.number},
                                                {"deleted", latest.deleted},
@@ -221,13 +221,13 @@ ChangedSide changed_side(const encryption::Keyring* keyring, const RequestContex
 
 // For a config that the source no longer has.
 bool can_be_removed(const ImportFile& file, std::string_view source, const state::ImportedRelease* last) {
-  return last != nullptr && is_same_source(last->source, source) && last->revision == file.revision() &&
+  return last != nullptr && is_same_migration_source(last->source, source) && last->revision == file.revision() &&
          file.gray_contents().empty();
 }
 
 // Removes the files whose configs have changed only here, and names them in `result`. Returns conflict if another
 // file would overwrite a change, unless such files are skipped too.
-Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& import,
+Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
                                 const std::vector<state::ImportedRelease>& earlier, std::vector<ImportFile>& files,
                                 ImportResult& result) {
   const std::size_t count = files.size();
@@ -235,24 +235,24 @@ Result<> skip_locally_changed(const encryption::Keyring* keyring, const RequestC
   std::erase_if(files, [&](const ImportFile& file) {
     const std::string address = file.address.to_string();
     const auto keep = [&] {
-      std::erase(result.deleted, address);
-      if (!file.removed || file.exists()) result.skipped.push_back(address);
+      std::erase(result.deleted_addresses, address);
+      if (!file.removed || file.exists()) result.skipped_addresses.push_back(address);
       return true;
     };
     const auto conflict = [&](ImportErrors& kind, const Error& error) {
-      if (import.skip_conflicts) {
+      if (params.skip_conflicts) {
         result.conflicts.push_back({.address = address, .error = error});
       } else {
         kind.add(address, error);
       }
-      return import.skip_conflicts;
+      return params.skip_conflicts;
     };
     const auto it = std::ranges::lower_bound(earlier, address, {}, &state::ImportedRelease::address);
     const state::ImportedRelease* const last = it != earlier.end() && it->address == address ? &*it : nullptr;
-    if (file.removed) return !can_be_removed(file, import.source, last) && keep();
-    if (last != nullptr && !is_same_source(last->source, import.source))
+    if (file.removed) return !can_be_removed(file, params.source, last) && keep();
+    if (last != nullptr && !is_same_migration_source(last->source, params.source))
       return file.exists() &&
-             conflict(foreign, errors::ImportFromOtherSource{.earlier = last->source, .source = import.source});
+             conflict(foreign, errors::ImportFromOtherSource{.earlier = last->source, .source = params.source});
     const ChangedSide side = changed_side(keyring, ctx, file, last);
     if (side == ChangedSide::source_or_none) return false;
     return side == ChangedSide::local ? keep() : conflict(changed, newer_change_error(file));
@@ -265,21 +265,21 @@ std::set<std::string> find_sibling_sources(const identity::Caller& caller, std::
                                              const std::vector<state::ImportedRelease>& earlier) {
   std::set<std::string> others;
   for (const state::ImportedRelease& entry : earlier) {
-    if (!is_same_source(entry.source, source) && source_product(entry.source) == source_product(source) &&
-        caller.has_permission(Permission::read_draft, ConfigAddress::from_parts(split_address(entry.address))))
+    if (!is_same_migration_source(entry.source, source) && migration_source_product(entry.source) == migration_source_product(source) &&
+        caller.has_permission(Permission::read_draft, ConfigAddress::from_parts(split_config_address(entry.address))))
       others.insert(entry.source);
   }
   return others;
 }
 
 // Counts the earlier releases as a dry run reports them. requires: validate_import_files()
-Result<> add_histories(const Limits& limits, const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& import,
+Result<> add_histories(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx, const ImportParams& params,
                        const ExportManifest& manifest, std::vector<ImportFile>& files, ImportResult& result,
                        const Deadline& deadline) {
   for (ImportFile& file : files) {
     const ManifestEntry* const listed = manifest.find(file.name);
     if (listed == nullptr || file.removed || leaves_unchanged(*ctx.caller, file)) continue;
-    const HistoryImport history{import.source, file.address, *listed, file.published.get(), file.is_secret()};
+    const HistoryImport history{params.source, file.address, *listed, file.published.get(), file.is_secret()};
     TRY(const std::uint64_t missing, add_imported_history(limits, keyring, *ctx.caller, history, deadline, file.history));
     const auto taken = static_cast<std::uint64_t>(file.history.history_size());
     result.imported_history_count += taken;
@@ -337,7 +337,7 @@ ContentPolicy import_file_policy(const ImportFile& file, const identity::Caller&
   return policy;
 }
 
-Result<> validate_import_files(const Limits& limits, const encryption::Keyring* keyring, const RequestContext& ctx, bool force,
+Result<> validate_import_files(const SizeLimits& limits, const encryption::Keyring* keyring, const RequestContext& ctx, bool force,
                    std::vector<ImportFile>& files, ImportErrors& file_errors, const Deadline& deadline) {
   for (ImportFile& file : files) {
     if (deadline.is_expired()) {
@@ -379,20 +379,20 @@ void find_plain_secrets(const std::vector<ImportFile>& files, ImportResult& resu
     if (cost > remaining_bytes) continue;
     remaining_bytes -= cost;
     if (const auto found = find_plaintext_secrets(file.format, file.content); !found.empty())
-      result.plain_secrets.emplace(file.address.to_string(), contract::to_plaintext_secrets(found));
+      result.plaintext_secrets.emplace(file.address.to_string(), contract::to_plaintext_secrets(found));
   }
 }
 
-Result<std::vector<ZipEntry>> unpack(const Limits& limits, std::string_view zip) {
+Result<std::vector<ZipEntry>> unpack(const SizeLimits& limits, std::string_view zip) {
   auto entries = read_zip(zip, limits.max_transfer_bytes);
   if (entries) return entries;
   Error error = std::move(entries).error();
   // The message may contain a file name. If that cannot be printed, the values are dropped with it.
   if (std::string sanitized = escape_unprintable(error.message); sanitized != error.message)
-    error = {error.code, std::move(sanitized), std::move(error.details)};
+    error = {error.code, std::move(sanitized), std::move(error.details_json)};
   if (error.code == Code::exhausted) {
     error = std::move(error).with_advice(errors::ImportLimitAdvice{});
-    error.details = boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}});
+    error.details_json = boost::json::serialize(boost::json::object{{"limit_bytes", limits.max_transfer_bytes}});
   }
   return fail(std::move(error));
 }
@@ -402,20 +402,20 @@ Permission import_permission(const RequestContext& ctx, Permission change) {
   return ctx.dry_run ? Permission::edit_draft : change;
 }
 
-Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& import, const std::vector<ImportFile>& files) {
+Result<> authorize_import(ServiceContext& services, const RequestContext& ctx, const ImportParams& params, const std::vector<ImportFile>& files) {
   std::set<std::string> applications;
   for (const ImportFile& file : files) {
     // A team that owns a shared config needs no permission for the application.
     const Permission needed = import_permission(ctx, Permission::publish);
     const bool is_owned =
-        ctx.caller->has_permission(needed, file.address) && !ctx.caller->has_permission(needed, import.environment, file.address.application);
+        ctx.caller->has_permission(needed, file.address) && !ctx.caller->has_permission(needed, params.environment, file.address.application);
     if (!file.address.application.empty() && !is_owned) applications.insert(file.address.application);
     if (file.removed)
       TRYV(authorize(services, ctx, import_permission(ctx, Permission::remove), AuditAction::config_import, file.address));
   }
   for (const std::string& application : applications) {
     TRYV(authorize(services, ctx, import_permission(ctx, Permission::publish), AuditAction::config_import,
-                   transfer_prefix(import.environment, application), import.environment, application));
+                   transfer_prefix(params.environment, application), params.environment, application));
   }
   return {};
 }
@@ -446,17 +446,17 @@ void set_import_precondition(const identity::Caller& caller, const ImportFile& f
   to_proto(ExpectedRevision(leaves_unchanged(caller, file) ? file.revision() : *file.exported_revision), *item.mutable_expected());
 }
 
-log::Command make_import_command(const ServiceContext& services, const RequestContext& ctx, ImportParams& import, std::vector<ImportFile>& files) {
+log::Command make_import_command(const ServiceContext& services, const RequestContext& ctx, ImportParams& params, std::vector<ImportFile>& files) {
   log::Command command;
   log::PublishConfigs& publishing = *command.mutable_publish_configs();
-  publishing.set_comment(std::move(import.comment));
+  publishing.set_comment(std::move(params.comment));
   publishing.set_action(std::string(to_string(AuditAction::config_import)));
-  publishing.set_migration(import.source);
+  publishing.set_migration(params.source);
   for (ImportFile& file : files) {
     auto& item = *publishing.add_configs();
     item = std::move(file.history);
     to_proto(file.address, *item.mutable_address());
-    if (!import.force) set_import_precondition(*ctx.caller, file, item);
+    if (!params.force) set_import_precondition(*ctx.caller, file, item);
     if (file.removed) {
       item.set_remove(true);
       continue;
@@ -483,7 +483,7 @@ Task<bool> is_replayed_import(ServiceContext& services, const RequestContext& ct
 }
 
 // Adds the refusal or the rollout to the forecast. requires: call.dry_run
-Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx, ImportParams& import, std::vector<ImportFile>& files,
+Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx, ImportParams& params, std::vector<ImportFile>& files,
                       ImportResult& result) {
   for (const ImportFile& file : files) {
     const Permission needed = file.removed ? Permission::remove : Permission::publish;
@@ -492,7 +492,7 @@ Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx,
     result.rejection = allowed.error();
     co_return;
   }
-  const auto outcome = co_await propose(services, ctx, make_import_command(services, ctx, import, files));
+  const auto outcome = co_await propose(services, ctx, make_import_command(services, ctx, params, files));
   if (!outcome) {
     result.rejection = outcome.error();
     co_return;
@@ -506,24 +506,24 @@ Task<> preview_import_rules(ServiceContext& services, const RequestContext& ctx,
 
 }  // namespace
 
-Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& original_ctx, ImportParams import) {
+Task<Result<ImportResult>> import_configs(ServiceContext& services, const RequestContext& original_ctx, ImportParams params) {
   RequestContext ctx = original_ctx;
   if (!ctx.pipeline && ctx.caller->kind == identity::Caller::Kind::access_key) ctx.pipeline.emplace();
-  if (ctx.pipeline && import.force) ctx.pipeline->force = true;
-  if (import.migration) ctx.pipeline.reset();  // it has its own comparison
-  const std::string prefix = transfer_prefix(import.environment, import.application);
-  CO_TRYV(validate_name(import.environment, "environment"));
-  if (!import.application.empty()) CO_TRYV(validate_name(import.application, "application"));
+  if (ctx.pipeline && params.force) ctx.pipeline->force = true;
+  if (params.migration) ctx.pipeline.reset();  // it has its own comparison
+  const std::string prefix = transfer_prefix(params.environment, params.application);
+  CO_TRYV(validate_name(params.environment, "environment"));
+  if (!params.application.empty()) CO_TRYV(validate_name(params.application, "application"));
   // Checked before unpacking: without the permission, nothing in the zip is read.
   const Permission needed = import_permission(ctx, Permission::publish);
-  if (!ctx.caller->has_permission_anywhere(needed, import.environment, import.application))
+  if (!ctx.caller->has_permission_anywhere(needed, params.environment, params.application))
     CO_TRYV(
-        authorize(services, ctx, needed, AuditAction::config_import, prefix, import.environment, import.application));
-  CO_TRYV(validate_text(services.limits, import.comment, "comment"));
+        authorize(services, ctx, needed, AuditAction::config_import, prefix, params.environment, params.application));
+  CO_TRYV(validate_text_field(services.limits, params.comment, "comment"));
 
-  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.import_queue, kMaxConcurrentImports, ctx.owner()));
-  const ImportTarget target{.environment = import.environment,
-                            .application = import.application,
+  CO_TRY(const WorkerSlot slot, WorkerSlot::acquire(services.import_queue_usage, kMaxConcurrentImports, ctx.owner()));
+  const ImportTarget target{.environment = params.environment,
+                            .application = params.application,
                             .cluster = {},
                             .shared_application = services.user_directory->policy().shared_application,
                             .load_mappings = [mappings = services.mappings] { return *mappings; }};
@@ -532,7 +532,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   ImportResult result;
   CO_TRY(std::vector<ImportFile> files,
          co_await run_on_worker(services, ctx, WorkKind::parse, [&](const Deadline&) -> Result<std::vector<ImportFile>> {
-           TRY(auto entries, unpack(services.limits, import.zip));
+           TRY(auto entries, unpack(services.limits, params.zip));
            // A retry may pack the same files again, with other times and in another order.
            for (const ZipEntry& entry : entries) {
              ctx.fingerprint += keyed_hash64(services.jwt_secret + entry.name, entry.content);
@@ -544,12 +544,12 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
            TRYV(convert_third_party_export(entries, manifest, target));
            return to_import_files(std::move(entries), prefix, file_errors);
          }));
-  import.zip = {};
-  CO_TRYV(validate_migration(import, manifest));
-  if (import.migration && import.source.empty()) import.source = kUnknownSource;
+  params.zip = {};
+  CO_TRYV(validate_migration(params, manifest));
+  if (params.migration && params.source.empty()) params.source = kUnknownMigrationSource;
   add_removed(services, prefix, manifest, files);
   if (files.empty()) co_return fail(errors::ImportWithoutFiles{});
-  CO_TRYV(authorize_import(services, ctx, import, files));
+  CO_TRYV(authorize_import(services, ctx, params, files));
   const ExportOrigin local_origin{.cluster_id = services.cluster_id, .scope = prefix.substr(0, prefix.size() - 1)};
   result.revisions_compared = !local_origin.cluster_id.empty() && manifest.origin == local_origin;
   if (result.revisions_compared && max_manifest_revision(manifest) > services.view.revision()) {  // the export came from another node
@@ -563,25 +563,25 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
                   : file.exists()   ? file.published->format
                                     : detect_format(file.address.name, file.content);
     file.policy = make_content_policy(services, file.address, file.is_secret());
-    if (source_product(import.source) == "spring") file.policy.detected_parsers = {*lint::resolve_parser("spring-boot")};
+    if (migration_source_product(params.source) == "spring") file.policy.detected_parsers = {*lint::resolve_parser("spring-boot")};
     if (listed != nullptr) {
       file.declared_type = listed->declared_type;
       file.encrypted_data_key = listed->encrypted_data_key;
       if (listed->declared_type == kApolloDeclaredType) file.policy.is_from_apollo = true;
     }
-    if (file.removed) result.deleted.push_back(file.address.to_string());
-    if (import.migration) file.exported_revision = file.revision();
+    if (file.removed) result.deleted_addresses.push_back(file.address.to_string());
+    if (params.migration) file.exported_revision = file.revision();
     if (result.revisions_compared) file.exported_revision = listed != nullptr ? listed->revision : 0;
   }
   const std::vector<PublishedConfig> masked = take_masked(files);
   // The answer tells a caller who may see a secret whether the file has the same checksum.
   for (const ImportFile& file : files) {
     if (!file.removed && file.exists() && file.published->secret)
-      try_reveal(ctx, file.published->address_text, file.published->number);
+      try_reveal_secret(ctx, file.published->address_text, file.published->number);
   }
   const auto add_masked = [&] { result.published.insert(result.published.end(), masked.begin(), masked.end()); };
   std::vector<state::ImportedRelease> earlier;
-  if (import.migration && !import.force) {
+  if (params.migration && !params.force) {
     CO_TRY(earlier, co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
              return queries.list_imported_releases(prefix);
            }));
@@ -589,25 +589,25 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   Result<> losses, overwrites;
   CO_TRYV(
       co_await run_on_worker(services, ctx, WorkKind::parse, [&, keyring = services.keyring](const Deadline& deadline) -> Result<> {
-        if (import.migration && !import.force)
-          overwrites = skip_locally_changed(keyring.get(), ctx, import, earlier, files, result);
-        result.other_sources = find_sibling_sources(*ctx.caller, import.source, earlier);
+        if (params.migration && !params.force)
+          overwrites = skip_locally_changed(keyring.get(), ctx, params, earlier, files, result);
+        result.other_sources = find_sibling_sources(*ctx.caller, params.source, earlier);
         if (!overwrites && !ctx.dry_run) return overwrites;
         treat_jsonc_as_text(files, manifest, result.imported_as_text);
-        TRYV(validate_import_files(services.limits, keyring.get(), ctx, import.force, files, file_errors, deadline));
+        TRYV(validate_import_files(services.limits, keyring.get(), ctx, params.force, files, file_errors, deadline));
         TRYV(file_errors.to_result<errors::ImportFilesInvalid>(files.size()));
-        if (!import.force) losses = check_data_loss(*ctx.caller, import.migration, files);
+        if (!params.force) losses = check_data_loss(*ctx.caller, params.migration, files);
         find_plain_secrets(files, result);
-        return add_histories(services.limits, keyring.get(), ctx, import, manifest, files, result, deadline);
+        return add_histories(services.limits, keyring.get(), ctx, params, manifest, files, result, deadline);
       }));
   if (!losses && (ctx.dry_run || losses.error().code != Code::conflict)) co_return fail(std::move(losses).error());
   if (ctx.dry_run) {
     CO_TRYV(co_await query_state(services, ctx, WorkKind::query, [&](const state::Queries& queries) {
-      return check_transfer_scope_exists(queries, import.environment, "");
+      return check_transfer_scope_exists(queries, params.environment, "");
     }));
     static_cast<PublishResult&>(result) = preview_import(services, *ctx.caller, files);
     add_masked();
-    co_await preview_import_rules(services, ctx, import, files, result);
+    co_await preview_import_rules(services, ctx, params, files, result);
     if (!overwrites) result.rejection = std::move(overwrites).error();
     co_return result;
   }
@@ -615,7 +615,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   for (const ImportFile& file : files) {
     if (!file.check_result.warnings.empty()) warnings.emplace(file.address.to_string(), file.check_result.warnings);
   }
-  log::Command command = make_import_command(services, ctx, import, files);
+  log::Command command = make_import_command(services, ctx, params, files);
   if (!losses && !co_await is_replayed_import(services, ctx, command)) co_return fail(std::move(losses).error());
   CO_TRY(log::Outcome outcome, co_await propose(services, ctx, std::move(command)));
   result.omitted_history_count +=
@@ -623,7 +623,7 @@ Task<Result<ImportResult>> import_configs(ServiceContext& services, const Reques
   result.imported_history_count = outcome.imported_releases();
   static_cast<PublishResult&>(result) = to_publish_result(services, ctx, std::move(outcome), std::move(warnings));
   std::erase_if(result.published, [&](const PublishedConfig& item) {
-    return std::ranges::find(result.deleted, item.address) != result.deleted.end();
+    return std::ranges::find(result.deleted_addresses, item.address) != result.deleted_addresses.end();
   });
   add_masked();
   co_return result;

@@ -90,7 +90,7 @@ class Transfer : public testing::Test {
   Result<ImportResult> import_as(RequestContext ctx, const Files& files, bool dry_run = false, std::string application = "shop",
                              std::string environment = "dev") {
     ctx.dry_run = dry_run;
-    return node.run(import_configs(node.context(), ctx,
+    return node.run(import_configs(node.services(), ctx,
                                    {.environment = std::move(environment),
                                     .application = std::move(application),
                                     .zip = zipped(files),
@@ -99,16 +99,16 @@ class Transfer : public testing::Test {
   Result<ImportResult> import(const Files& files, bool dry_run = false) { return import_as(node.admin_context(), files, dry_run); }
 
   std::string exported(const std::string& application = "shop") {
-    return whole(node.run(export_configs(node.context(), node.admin_context(), "dev", application))).value();
+    return whole(node.run(export_configs(node.services(), node.admin_context(), "dev", application))).value();
   }
   Result<ImportResult> import_zip(std::string zip, bool force = false, std::string environment = "dev") {
     return node.run(import_configs(
-        node.context(), node.admin_context(),
+        node.services(), node.admin_context(),
         {.environment = std::move(environment), .application = "shop", .zip = std::move(zip), .force = force}));
   }
   void publish_as(const std::string& user, const std::string& name, const std::string& content,
                   const std::string& comment = "") {
-    ASSERT_TRUE(node.run(publish(node.context(), node.make_context(node.make_bearer_token(user)),
+    ASSERT_TRUE(node.run(publish(node.services(), node.make_context(node.make_bearer_token(user)),
                                  {.address = {"dev", "shop", "default", name}, .content = content, .comment = comment})));
   }
   std::string published_content(const std::string& key) {
@@ -125,7 +125,7 @@ TEST_F(Transfer, ImportsAnApplicationInOneCommitAndExportsTheSame) {
   EXPECT_EQ(change->published.size(), kFiles.size());
   for (const auto& item : change->published)
     EXPECT_EQ(item.revision, change->revision);
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), kFiles);
   EXPECT_EQ(node.audit_records({.action = "config.import"}).size(), kFiles.size());
@@ -138,7 +138,7 @@ TEST_F(Transfer, CopiesAnEnvironmentToAnother) {
     files.emplace("store/" + name, content);
   }
   ASSERT_TRUE(import_as(node.admin_context(), files, false, "", "dev"));
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
 }
@@ -150,14 +150,14 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
                                                  {"default/plain.txt", Format::text}};
   for (const auto& [name, format] : formats) {
     ASSERT_TRUE(node.run(publish(
-        node.context(), node.admin_context(),
+        node.services(), node.admin_context(),
         {.address = {"dev", "shop", "default", name.substr(name.find('/') + 1)}, .content = "{}", .format = format})));
   }
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip).count("default/plain.txt"), 1u);
   const auto change = node.run(
-      import_configs(node.context(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip}));
+      import_configs(node.services(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip}));
   ASSERT_TRUE(change) << change.error().message;
   EXPECT_EQ(change->published.size(), formats.size());
   for (const auto& [name, format] : formats)
@@ -166,12 +166,12 @@ TEST_F(Transfer, KeepsFormatsThatDoNotFollowFromTheName) {
 
 TEST_F(Transfer, KeepsConfigsSecret) {
   const ConfigAddress secret{"dev", "shop", "default", "passwords.json"}, open{"dev", "shop", "default", "open.json"};
-  ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
-  ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = open, .content = "{}"})));
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
+  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = secret, .content = "{}", .secret = true})));
+  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = open, .content = "{}"})));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   const ImportParams out{.environment = "prod", .application = "shop", .zip = *zip};
-  ASSERT_TRUE(node.run(import_configs(node.context(), node.admin_context(), out)));
+  ASSERT_TRUE(node.run(import_configs(node.services(), node.admin_context(), out)));
   EXPECT_TRUE(node.view().find("prod/shop/default/passwords.json")->secret);
   EXPECT_FALSE(node.view().find("prod/shop/default/open.json")->secret);
 
@@ -190,7 +190,7 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
   publish_as("anna", "b.txt", "hers");
   publish_as("anna", "new.txt", "hers");
   ASSERT_TRUE(node.run(
-      delete_config(node.context(), node.make_context(node.make_bearer_token("anna")), {"dev", "shop", "default", "c.txt"}, "", {})));
+      delete_config(node.services(), node.make_context(node.make_bearer_token("anna")), {"dev", "shop", "default", "c.txt"}, "", {})));
   const auto refused = import_zip(zip);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
@@ -199,7 +199,7 @@ TEST_F(Transfer, ReportsConflictsIfConfigsChangedSinceTheExport) {
       AllOf(HasReason("import_changed_since_export", {{"count", 4}, {"total", 5}}),
             HasReason("import_config_published", {{"context", "default/a.txt"}, {"author", "anna"}, {"version", 2}}),
             HasSubstr("(hotfix)")));
-  EXPECT_THAT(refused.error().details,
+  EXPECT_THAT(refused.error().details_json,
               AllOf(HasSubstr("default/b.txt"), HasSubstr("default/c.txt"),
                     HasReason("import_config_deleted", {{"author", "anna"}}), HasSubstr("default/new.txt")));
   EXPECT_EQ(published_content("dev/shop/default/d.txt"), "d1");
@@ -235,7 +235,7 @@ TEST_F(Transfer, DeletesConfigsThatTheListingMarksAsRemoved) {
   EXPECT_EQ(refused.error().code, Code::conflict);
   const auto done = with(at);
   ASSERT_TRUE(done) << done.error().message;
-  EXPECT_THAT(done->deleted, testing::ElementsAre("dev/shop/default/b.txt"));
+  EXPECT_THAT(done->deleted_addresses, testing::ElementsAre("dev/shop/default/b.txt"));
   EXPECT_EQ(done->published.size(), 1u);
   const ReleasePtr gone = node.view().find("dev/shop/default/b.txt");
   EXPECT_TRUE(gone->deleted);
@@ -252,14 +252,14 @@ TEST_F(Transfer, RecognisesARepeatedImportThatHasDeletedConfigs) {
     const auto done = import_as(ctx, {{"default/a.txt", "a1"}, {std::string(kManifestFile), listing}});
     ASSERT_TRUE(done) << done.error().message;
     EXPECT_EQ(done->replayed, repeated);
-    EXPECT_THAT(done->deleted, testing::ElementsAre("dev/shop/default/b.txt"));
+    EXPECT_THAT(done->deleted_addresses, testing::ElementsAre("dev/shop/default/b.txt"));
   }
 }
 
 // The first request has changed the secret, and its user must not learn that it has this content now.
 TEST_F(Transfer, RecognisesARepeatedImportOfASecretByAUserWithoutAccess) {
   const ConfigAddress address{"dev", "shop", "default", "passwords.txt"};
-  ASSERT_TRUE(node.run(publish(node.context(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
+  ASSERT_TRUE(node.run(publish(node.services(), node.admin_context(), {.address = address, .content = "old", .secret = true})));
   node.create_user("paul", {{.role = Role::publisher, .scope = {.application = "shop"}}});
   const Revision exported_at = node.view().find(address.to_string())->revision;
   const std::string listing = serialize_manifest({.origin = {.cluster_id = "test", .scope = "dev/shop"},
@@ -380,7 +380,7 @@ TEST_F(Transfer, ImportsNothingIfAFileIsInvalidAndNamesAllInvalidOnes) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
   EXPECT_THAT(refused.error(), HasReason("import_files_invalid", {{"count", 3}, {"total", 7}}));
-  EXPECT_THAT(refused.error().details, AllOf(HasSubstr("default/bad.json"), HasSubstr("default/worse.yaml"),
+  EXPECT_THAT(refused.error().details_json, AllOf(HasSubstr("default/bad.json"), HasSubstr("default/worse.yaml"),
                                              HasSubstr("top-level.txt"), HasSubstr("\"line\":2")));
   EXPECT_EQ(node.view().config_count(), 0u);
 }
@@ -392,7 +392,7 @@ TEST_F(Transfer, NamesTheFirstOfManyInvalidFilesAndCountsAll) {
   const auto refused = import(files);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error(), HasReason("import_files_invalid", {{"count", 1000}, {"total", 1000}}));
-  const auto details = boost::json::parse(refused.error().details).as_object();
+  const auto details = boost::json::parse(refused.error().details_json).as_object();
   EXPECT_EQ(details.at("count").to_number<int>(), 1000);
   EXPECT_EQ(details.at("errors").as_array().size(), 100u);
 }
@@ -400,16 +400,16 @@ TEST_F(Transfer, NamesTheFirstOfManyInvalidFilesAndCountsAll) {
 TEST_F(Transfer, MakesInvalidNamesPrintable) {
   const auto rejection = [&](const std::string& name, bool has_utf8_flag = false) {
     const auto refused = node.run(
-        import_configs(node.context(), node.admin_context(),
+        import_configs(node.services(), node.admin_context(),
                        {.environment = "dev", .application = "shop", .zip = make_single_file_zip(name, "{", has_utf8_flag)}));
     EXPECT_FALSE(refused) << name;
     const Error error = refused ? Error{} : refused.error();
     EXPECT_EQ(error.code, Code::invalid_argument);
-    EXPECT_EQ(find_invalid_utf8(error.message + error.details), std::string::npos) << error.message << error.details;
-    EXPECT_EQ((error.message + error.details).find('\x1b'), std::string::npos) << error.message << error.details;
+    EXPECT_EQ(find_invalid_utf8(error.message + error.details_json), std::string::npos) << error.message << error.details_json;
+    EXPECT_EQ((error.message + error.details_json).find('\x1b'), std::string::npos) << error.message << error.details_json;
     return error;
   };
-  const auto details = boost::json::parse(rejection("default/\x1b[31m.json").details).as_object();
+  const auto details = boost::json::parse(rejection("default/\x1b[31m.json").details_json).as_object();
   EXPECT_EQ(details.at("errors").at(0).at("name"), "default/\\x1B[31m.json");
   for (const char* name : {"default/\xb9\xfa.json", "\xb9\xfa\x1b", "../\xb9\xfa", "../\x1b[31m"}) {
     rejection(name);
@@ -421,17 +421,17 @@ TEST_F(Transfer, RoundTripsABackslashInAName) {
   const Files files{{"default/logs\\old.txt", "x"}};
   ASSERT_TRUE(import(files));
   ASSERT_TRUE(node.view().find("dev/shop/default/logs\\old.txt"));
-  const auto zip = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), files);
   EXPECT_TRUE(node.run(
-      import_configs(node.context(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip})));
+      import_configs(node.services(), node.admin_context(), {.environment = "prod", .application = "shop", .zip = *zip})));
   EXPECT_TRUE(node.view().find("prod/shop/default/logs\\old.txt"));
 }
 
 TEST_F(Transfer, ChecksPermissionBeforeReadingTheZip) {
   const auto code = [&](const RequestContext& ctx, const std::string& environment) {
-    return node.run(import_configs(node.context(), ctx, {.environment = environment, .zip = "no zip at all"}))
+    return node.run(import_configs(node.services(), ctx, {.environment = environment, .zip = "no zip at all"}))
         .error()
         .code;
   };
@@ -458,7 +458,7 @@ TEST_F(Transfer, RejectsAnUnknownEnvironmentAlsoInADryRun) {
 }
 
 TEST_F(Transfer, RejectsInvalidAndEmptyZips) {
-  const auto refused = node.run(import_configs(node.context(), node.admin_context(),
+  const auto refused = node.run(import_configs(node.services(), node.admin_context(),
                                                {.environment = "dev", .application = "shop", .zip = "no zip at all"}));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::invalid_argument);
@@ -468,19 +468,19 @@ TEST_F(Transfer, RejectsInvalidAndEmptyZips) {
 }
 
 TEST_F(Transfer, LimitsConcurrentImports) {
-  node.machine().pause();
+  node.state_machine().pause();
   const std::string zip = zipped(kFiles);
   const auto start = [&](const RequestContext& ctx) {
-    return node.start(import_configs(node.context(), ctx, {.environment = "dev", .application = "shop", .zip = zip}));
+    return node.start(import_configs(node.services(), ctx, {.environment = "dev", .application = "shop", .zip = zip}));
   };
   const RequestContext first_ctx = node.admin_context(), other = node.admin_context(), third = node.admin_context();
   const auto first = start(first_ctx), second = start(other);
-  const auto refused = start(third)->value();
+  const auto refused = start(third)->wait_for_result();
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::exhausted);
-  node.machine().resume();
-  EXPECT_TRUE(first->value());
-  EXPECT_TRUE(second->value());
+  node.state_machine().resume();
+  EXPECT_TRUE(first->wait_for_result());
+  EXPECT_TRUE(second->wait_for_result());
   EXPECT_TRUE(import({{"default/other.txt", "x"}})) << "there is room again";
 }
 
@@ -499,30 +499,30 @@ TEST_F(Transfer, RequiresPermissionForEveryApplicationInTheZip) {
 TEST_F(Transfer, ExportsOnlyReadableConfigs) {
   ASSERT_TRUE(import_as(node.admin_context(), {{"shop/default/a", "x"}, {"other/default/b", "y"}}, false, ""));
   node.create_user("vera", {{.role = Role::viewer, .scope = {.application = "shop"}}});
-  const auto zip = whole(node.run(export_configs(node.context(), node.make_context(node.make_bearer_token("vera")), "dev", "")));
+  const auto zip = whole(node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "")));
   ASSERT_TRUE(zip);
   EXPECT_EQ(unzipped(*zip), (Files{{"shop/default/a", "x"}}));
-  EXPECT_FALSE(node.run(export_configs(node.context(), node.make_context(node.make_bearer_token("vera")), "dev", "other")));
+  EXPECT_FALSE(node.run(export_configs(node.services(), node.make_context(node.make_bearer_token("vera")), "dev", "other")));
 }
 
 TEST_F(Transfer, LimitsTheTotalSize) {
   ASSERT_TRUE(import({{"default/a", "12345"}, {"default/b", "67890"}}));
-  node.context().limits.max_transfer_bytes = 9;
-  for (const Error& refused : {node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")).error(),
+  node.services().limits.max_transfer_bytes = 9;
+  for (const Error& refused : {node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")).error(),
                                import({{"default/a", "12345"}, {"default/b", "67890"}}).error()}) {
     EXPECT_EQ(refused.code, Code::exhausted);
     EXPECT_THAT(refused.message, HasSubstr("server.max_body"));
-    EXPECT_THAT(refused.details, HasSubstr("\"limit_bytes\":9"));
+    EXPECT_THAT(refused.details_json, HasSubstr("\"limit_bytes\":9"));
   }
-  node.context().limits.max_transfer_bytes = 10;
-  EXPECT_TRUE(node.run(export_configs(node.context(), node.admin_context(), "dev", "shop")));
+  node.services().limits.max_transfer_bytes = 10;
+  EXPECT_TRUE(node.run(export_configs(node.services(), node.admin_context(), "dev", "shop")));
 }
 
 TEST_F(Transfer, Returns404ForUnknownPlacesAndAnEmptyExportForEmptyOnes) {
-  const auto missing = whole(node.run(export_configs(node.context(), node.admin_context(), "nowhere", "")));
+  const auto missing = whole(node.run(export_configs(node.services(), node.admin_context(), "nowhere", "")));
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, Code::not_found);
-  const auto empty = whole(node.run(export_configs(node.context(), node.admin_context(), "dev", "")));
+  const auto empty = whole(node.run(export_configs(node.services(), node.admin_context(), "dev", "")));
   ASSERT_TRUE(empty);
   EXPECT_EQ(unzipped(*empty), Files{});
 }

@@ -25,11 +25,11 @@ constexpr std::size_t kMaxImportSource = 256;
 constexpr std::size_t kMaxImportMarks = 1000, kMaxMarkName = 1024, kMaxMarkValue = 128;
 
 // An old comment cannot be corrected, so it is no reason to refuse an import.
-std::string imported_comment(const Limits& limits, const std::string& comment) {
-  return validate_text(limits, comment, "comment") ? comment : escape_unprintable(comment, limits.max_comment_bytes / 5);
+std::string imported_comment(const SizeLimits& limits, const std::string& comment) {
+  return validate_text_field(limits, comment, "comment") ? comment : escape_unprintable(comment, limits.max_comment_bytes / 5);
 }
 
-void encode_origin(const Limits& limits, std::string_view source, const SourceRelease& release,
+void encode_origin(const SizeLimits& limits, std::string_view source, const SourceRelease& release,
                 log::PublishConfigs::Item::Origin& out) {
   out.set_author(make_imported_author(source, release.author));
   out.set_time_ms(release.time.time_since_epoch().count());
@@ -37,9 +37,9 @@ void encode_origin(const Limits& limits, std::string_view source, const SourceRe
 }
 
 // A rollback publishes it without further checks, and the data key becomes a header.
-bool can_enter_history(const Limits& limits, const SourceRelease& release) {
+bool can_enter_history(const SizeLimits& limits, const SourceRelease& release) {
   return release.time > Timestamp{} && release.content.size() <= limits.max_content_bytes &&
-         check_format(Format::text, release.content) && !encryption::has_encrypted_values(release.content) &&
+         validate_syntax(Format::text, release.content) && !encryption::has_encrypted_values(release.content) &&
          validate_nacos_metadata("", release.encrypted_data_key);
 }
 
@@ -52,23 +52,23 @@ std::span<const SourceRelease> releases_after(const std::string& sha256, std::sp
 
 }  // namespace
 
-Result<> validate_migration(const contract::ImportParams& import, const ExportManifest& manifest) {
+Result<> validate_migration(const contract::ImportParams& params, const ExportManifest& manifest) {
   std::size_t earlier = 0;
-  bool needs_source = import.skip_conflicts || !import.source.empty();
+  bool needs_source = params.skip_conflicts || !params.source.empty();
   for (const auto& [name, config] : manifest.configs) {
     earlier += config.earlier_releases.size();
     needs_source = needs_source || !config.earlier_releases.empty() || config.release != SourceRelease{};
   }
   if (!needs_source) return {};
-  if (!import.migration || source_product(import.source).empty() ||
-      escape_unprintable(import.source, kMaxImportSource) != import.source)
+  if (!params.migration || migration_source_product(params.source).empty() ||
+      escape_unprintable(params.source, kMaxImportSource) != params.source)
     return fail(errors::ImportSourceInvalid{});
   if (earlier > kMaxImportedReleases)
     return fail(errors::ImportHistoryTooLong{.count = earlier, .limit = kMaxImportedReleases});
   return {};
 }
 
-Result<std::uint64_t> add_imported_history(const Limits& limits, const encryption::Keyring* keyring,
+Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encryption::Keyring* keyring,
                                            const identity::Caller& caller, const HistoryImport& history,
                                            const Deadline& deadline, log::PublishConfigs::Item& out) {
   const auto& [source, address, manifest_entry, published, is_secret] = history;
@@ -88,12 +88,12 @@ Result<std::uint64_t> add_imported_history(const Limits& limits, const encryptio
     earlier = releases_after(published->sha256, earlier);
   for (const SourceRelease& release : earlier) {
     if (deadline.is_expired()) return fail(errors::ImportCheckTimeout{});
-    if (published != nullptr && release.time <= published->time) continue;
+    if (published != nullptr && release.time <= published->published_at) continue;
     ++missing;
     if (!is_trusted || would_reveal || !can_enter_history(limits, release)) continue;
     log::PublishConfigs::Item& item = *out.add_history();
     encode_origin(limits, source, release, *item.mutable_origin());
-    item.set_format(std::string(to_string(check_format(manifest_entry.format, release.content) ? manifest_entry.format : Format::text)));
+    item.set_format(std::string(to_string(validate_syntax(manifest_entry.format, release.content) ? manifest_entry.format : Format::text)));
     item.set_encrypted_data_key(release.encrypted_data_key);
     set_command_content(keyring, address, is_secret, release.content,
                 {.md5 = md5_hex(release.content), .sha256 = sha256_hex(release.content)}, item);
@@ -127,7 +127,7 @@ Task<Result<CommitResult>> put_import_marks(ServiceContext& services, const Requ
   for (ImportMark& mark : request.marks) {
     if (mark.name.empty() || mark.name.size() > kMaxMarkName || mark.value.size() > kMaxMarkValue)
       co_return fail(errors::ImportMarksInvalid{});
-    CO_TRYV(validate_text(services.limits, mark.name + mark.value, "name"));
+    CO_TRYV(validate_text_field(services.limits, mark.name + mark.value, "name"));
     log::PutImportMarks::Mark& added = *payload.add_marks();
     added.set_name(std::move(mark.name));
     added.set_value(std::move(mark.value));

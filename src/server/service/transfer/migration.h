@@ -17,7 +17,7 @@
 namespace cc::service {
 
 // Checks the source, and the number of earlier releases.
-Result<> validate_migration(const contract::ImportParams& import, const ExportManifest& manifest);
+Result<> validate_migration(const contract::ImportParams& params, const ExportManifest& manifest);
 
 struct HistoryImport {
   std::string_view source;
@@ -29,7 +29,7 @@ struct HistoryImport {
 // Sets `origin` and `earlier`. Authors and times decide what a rollback to a time does, so callers who do not
 // administer the application set only the comment. Returns the number of earlier releases that are missing here,
 // including those that it leaves out. Blocks.
-Result<std::uint64_t> add_imported_history(const Limits& limits, const encryption::Keyring* keyring,
+Result<std::uint64_t> add_imported_history(const SizeLimits& limits, const encryption::Keyring* keyring,
                                            const identity::Caller& caller, const HistoryImport& history,
                                            const Deadline& deadline, log::PublishConfigs::Item& out);
 

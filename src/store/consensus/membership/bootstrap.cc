@@ -10,7 +10,7 @@ namespace cc::consensus {
 
 std::vector<Peer> initial_peers(const Options& options) {
   std::vector<Peer> initial_members = options.peers;
-  if (initial_members.empty() && !options.join) initial_members.push_back({.id = options.node_id, .address = options.address});
+  if (initial_members.empty() && !options.join_existing) initial_members.push_back({.id = options.node_id, .address = options.address});
   std::ranges::sort(initial_members, {}, &Peer::id);
   return initial_members;
 }
@@ -26,7 +26,7 @@ std::string format_members(const MemberList& members) {
   std::vector<Peer> peers;
   peers.reserve(members.items.size());
   for (const Member& member : members.items)
-    peers.push_back({.id = member.node, .address = member.address});
+    peers.push_back({.id = member.node_id, .address = member.address});
   return format_members(peers);
 }
 
@@ -41,11 +41,11 @@ std::vector<MemberId> member_ids(const MemberList& members) {
 BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const std::map<NodeId, NodeInfo>& known_peers) {
   const std::vector<Peer> initial_members = initial_peers(options);
   const std::string names = format_members(initial_members);
-  BootstrapStatus out{.cluster_exists = options.join};
+  BootstrapStatus out{.cluster_exists = options.join_existing};
   for (const Peer& peer : initial_members) {
     const auto found = known_peers.find(peer.id);
     const MemberId id = peer.id == options.node_id ? self : found == known_peers.end() ? 0 : found->second.member_id;
-    out.members.items.push_back({.id = id, .address = peer.address, .node = peer.id});
+    out.members.items.push_back({.id = id, .address = peer.address, .node_id = peer.id});
   }
   for (const auto& [node, info] : known_peers)
     out.cluster_exists |= info.bootstrapped;
@@ -53,7 +53,7 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const 
   std::string missing;
   for (const Member& member : out.members.items) {
     if (member.id == self) continue;
-    const auto found = known_peers.find(member.node);
+    const auto found = known_peers.find(member.node_id);
     std::string_view reason;
     if (found != known_peers.end()) {
       const NodeInfo& other = found->second;
@@ -63,7 +63,7 @@ BootstrapStatus evaluate_bootstrap(const Options& options, MemberId self, const 
                                                 : "";
       if (reason.empty()) continue;
     }
-    missing += fmt::format("{}node {} at {}{}", missing.empty() ? "" : ", ", member.node, member.address, reason);
+    missing += fmt::format("{}node {} at {}{}", missing.empty() ? "" : ", ", member.node_id, member.address, reason);
   }
   out.can_bootstrap = !out.cluster_exists && missing.empty();
   if (out.cluster_exists && options.join_as) {
@@ -89,7 +89,7 @@ MemberList initial_members_from_backup(const Options& options, const Log::EntryI
   MemberList members;
   for (const Peer& peer : initial_members) {
     const std::string name = fmt::format("{} {} {} {}", last_entry.term, last_entry.index, format_members(initial_members), peer.id);
-    members.items.push_back({.id = make_placeholder_id(hash64(name)), .address = peer.address, .node = peer.id});
+    members.items.push_back({.id = make_placeholder_member_id(hash64(name)), .address = peer.address, .node_id = peer.id});
   }
   return members;
 }

@@ -19,7 +19,7 @@ const std::string kNames = "1@a:1,2@b:1,3@c:1";
 const std::vector<MemberId> kIds = {10, 20, 30};
 
 NodeInfo fresh(int node, std::string initial_members = kNames, std::vector<MemberId> ids = kIds) {
-  return {.node = node,
+  return {.node_id = node,
           .member_id = static_cast<MemberId>(10 * node),
           .initial_members = std::move(initial_members),
           .initial_member_ids = std::move(ids)};
@@ -55,14 +55,14 @@ TEST(Bootstrap, DoesNotHappenWithDifferentPeers) {
 }
 
 TEST(Bootstrap, DoesNotHappenTwice) {
-  const BootstrapStatus bootstrap = evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node = 3, .bootstrapped = true}}});
+  const BootstrapStatus bootstrap = evaluate_bootstrap(kFirst, 10, {{2, fresh(2)}, {3, {.node_id = 3, .bootstrapped = true}}});
   EXPECT_FALSE(bootstrap.can_bootstrap);
   EXPECT_TRUE(bootstrap.cluster_exists);
   EXPECT_THAT(bootstrap.wait_reason, AllOf(HasSubstr("the existing cluster"), HasSubstr("config-center cluster add")));
 }
 
 TEST(Bootstrap, DoesNotHappenOnAJoiningNode) {
-  const BootstrapStatus bootstrap = evaluate_bootstrap({.node_id = 4, .address = "d:1", .join = true}, 40, {});
+  const BootstrapStatus bootstrap = evaluate_bootstrap({.node_id = 4, .address = "d:1", .join_existing = true}, 40, {});
   EXPECT_FALSE(bootstrap.can_bootstrap);
   EXPECT_TRUE(bootstrap.cluster_exists);
 }

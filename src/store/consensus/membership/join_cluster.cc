@@ -23,15 +23,15 @@ Result<> PeerDiscovery::bootstrap_or_join(RaftNode& raft) {
   const BootstrapStatus bootstrap = evaluate_bootstrap(options_, self_, known_peers_);
   const bool immediately = options_.peers.size() > 1 && !options_.restore_from_backup;
   const bool is_new = bootstrap.can_bootstrap && (immediately || clock_.now() - started_at_ >= kBootstrapGracePeriod);
-  can_restore_ = is_new && options_.restore_from_backup && bootstrap.members.items.front().node == options_.node_id;
+  can_restore_ = is_new && options_.restore_from_backup && bootstrap.members.items.front().node_id == options_.node_id;
   if (is_new && !options_.restore_from_backup) {
     TRYV(raft.bootstrap(bootstrap.members));
-    log.info("forming a cluster", {{"nodes", bootstrap.members.items.size()}});
+    kLog.info("forming a cluster", {{"nodes", bootstrap.members.items.size()}});
     return {};
   }
   if (bootstrap.wait_reason != wait_reason_) {
     wait_reason_ = bootstrap.wait_reason;
-    log.info("waiting", {{"for", wait_reason_}});
+    kLog.info("waiting", {{"for", wait_reason_}});
   }
   return {};
 }
@@ -39,8 +39,8 @@ Result<> PeerDiscovery::bootstrap_or_join(RaftNode& raft) {
 std::vector<Status::JoinRequest> PeerDiscovery::join_requests(const MemberList& members) const {
   std::vector<Status::JoinRequest> requests;
   for (const auto& [node, info] : known_peers_) {
-    if (!info.join_as || info.bootstrapped || disconnected_.contains(node) || members.find_node(node) != nullptr) continue;
-    requests.push_back({.id = node, .address = info.address, .membership = *info.join_as, .can_vote = !info.observer_only});
+    if (!info.join_as || info.bootstrapped || disconnected_nodes_.contains(node) || members.find_by_node_id(node) != nullptr) continue;
+    requests.push_back({.id = node, .address = info.address, .member_type = *info.join_as, .can_vote = !info.observer_only});
   }
   return requests;
 }
@@ -52,16 +52,16 @@ void RaftNode::reconcile_voters() {
     cc_member progress{};
     if (!cc_raft_member(raft_.get(), member.id, &progress)) {
       const cc_change add_learner{.kind = CC_ADD_LEARNER, .id = member.id};
-      pending_change_index_ = cc_raft_change(raft_.get(), &add_learner, 1, to_cc_bytes(members_.encode()));
+      pending_change_index_ = cc_raft_change(raft_.get(), &add_learner, 1, to_ffi_bytes(members_.encode()));
       return process_ready();
     }
     // A longer log is not of this group: the node was restored alone.
     const bool caught_up = is_recently_active(member.id) && !progress.snapshot && progress.match <= status_.last &&
                            progress.match + kMaxPromotionLag >= status_.last;
-    if (member.membership != Membership::joining || member.id == self_ || !caught_up || !status_.reads) continue;
-    if (!delegate_.can_vote(member.node)) continue;
+    if (member.type != MemberType::joining || member.id == self_ || !caught_up || !status_.reads) continue;
+    if (!delegate_.can_vote(member.node_id)) continue;
     MemberList next = members_;
-    std::ranges::find(next.items, member.id, &Member::id)->membership = Membership::voter;
+    std::ranges::find(next.items, member.id, &Member::id)->type = MemberType::voter;
     if (propose_members(next)) return;
   }
 }

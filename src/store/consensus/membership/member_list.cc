@@ -14,16 +14,16 @@ constexpr char kFormat = 1;
 constexpr MemberId kPlaceholder = MemberId{1} << 61;  // below the ids of folders
 constexpr char kVoter = 1, kObserver = 0, kJoining = 2;
 
-char encode_membership(Membership membership) {
-  return membership == Membership::voter ? kVoter : membership == Membership::observer ? kObserver : kJoining;
+char encode_membership(MemberType membership) {
+  return membership == MemberType::voter ? kVoter : membership == MemberType::observer ? kObserver : kJoining;
 }
 
 }  // namespace
 
-MemberId make_placeholder_id(std::uint64_t seed) {
+MemberId make_placeholder_member_id(std::uint64_t seed) {
   return seed % kPlaceholder | kPlaceholder;
 }
-bool is_placeholder_id(MemberId id) {
+bool is_placeholder_member_id(MemberId id) {
   return id / kPlaceholder == 1;
 }
 
@@ -32,61 +32,61 @@ const Member* MemberList::find(MemberId id) const {
   return found == items.end() ? nullptr : &*found;
 }
 
-const Member* MemberList::find_node(const NodeId& node) const {
-  const auto found = std::ranges::find(items, node, &Member::node);
+const Member* MemberList::find_by_node_id(const NodeId& node) const {
+  const auto found = std::ranges::find(items, node, &Member::node_id);
   return found == items.end() ? nullptr : &*found;
 }
 
 bool MemberList::is_voter(MemberId id) const {
   const Member* member = find(id);
-  return member != nullptr && member->membership == Membership::voter;
+  return member != nullptr && member->type == MemberType::voter;
 }
 
 std::size_t MemberList::voter_count() const {
-  return static_cast<std::size_t>(std::ranges::count(items, Membership::voter, &Member::membership));
+  return static_cast<std::size_t>(std::ranges::count(items, MemberType::voter, &Member::type));
 }
 
 Result<MemberList> MemberList::with_change(const MembershipChange& change, MemberId id) const {
   MemberList next = *this;
-  const auto found = std::ranges::find(next.items, change.node, &Member::node);
+  const auto found = std::ranges::find(next.items, change.node_id, &Member::node_id);
   const auto same_address = std::ranges::find(items, change.address, &Member::address);
   switch (change.kind) {
     case MembershipChange::Kind::add_voter:
     case MembershipChange::Kind::add_observer:
       if (found != next.items.end()) {
         return fail(errors::NodeAlreadyInCluster{
-            .node = found->node.text(), .address = found->address, .membership = to_string(found->membership)});
+            .node = found->node_id.text(), .address = found->address, .membership = to_string(found->type)});
       }
       break;
     case MembershipChange::Kind::transfer_leadership:
     case MembershipChange::Kind::step_down:
       return fail(Code::internal, "a leadership transfer is not a membership change");
     default:
-      if (found == next.items.end()) return fail(errors::NodeNotInCluster{.node = change.node.text()});
+      if (found == next.items.end()) return fail(errors::NodeNotInCluster{.node = change.node_id.text()});
   }
   if (!change.address.empty() && same_address != items.end()) {
-    return fail(errors::NodeAddressTaken{.address = change.address, .node = same_address->node.text()});
+    return fail(errors::NodeAddressTaken{.address = change.address, .node = same_address->node_id.text()});
   }
   switch (change.kind) {
     case MembershipChange::Kind::add_voter:
     case MembershipChange::Kind::add_observer:
       next.items.push_back({.id = id,
                           .address = change.address,
-                          .membership = change.kind == MembershipChange::Kind::add_voter ? Membership::joining : Membership::observer,
-                          .node = change.node});
+                          .type = change.kind == MembershipChange::Kind::add_voter ? MemberType::joining : MemberType::observer,
+                          .node_id = change.node_id});
       break;
     case MembershipChange::Kind::promote:
-      if (found->membership != Membership::observer) {
-        return found->membership == Membership::voter ? fail(errors::NodeAlreadyVoter{.node = found->node.text()})
-                                                      : fail(errors::NodeAlreadyJoining{.node = found->node.text()});
+      if (found->type != MemberType::observer) {
+        return found->type == MemberType::voter ? fail(errors::NodeAlreadyVoter{.node = found->node_id.text()})
+                                                      : fail(errors::NodeAlreadyJoining{.node = found->node_id.text()});
       }
-      found->membership = Membership::joining;
+      found->type = MemberType::joining;
       break;
     case MembershipChange::Kind::demote:
-      if (found->membership == Membership::observer) {
-        return fail(errors::NodeAlreadyObserver{.node = found->node.text()});
+      if (found->type == MemberType::observer) {
+        return fail(errors::NodeAlreadyObserver{.node = found->node_id.text()});
       }
-      found->membership = Membership::observer;
+      found->type = MemberType::observer;
       break;
     case MembershipChange::Kind::remove:
       next.items.erase(found);
@@ -104,11 +104,11 @@ Result<MemberList> MemberList::with_change(const MembershipChange& change, Membe
 
 Result<MemberList> MemberList::with_new_member_id(const NodeId& node, MemberId id) const {
   MemberList next = *this;
-  const auto found = std::ranges::find(next.items, node, &Member::node);
+  const auto found = std::ranges::find(next.items, node, &Member::node_id);
   if (found == next.items.end()) return fail(errors::NodeNotInCluster{.node = node.text()});
   if (id == 0 || find(id) != nullptr) return fail(errors::MemberIdOfAnotherNode{.node = node.text()});
   found->id = id;
-  if (found->membership == Membership::voter) found->membership = Membership::joining;
+  if (found->type == MemberType::voter) found->type = MemberType::joining;
   if (next.voter_count() == 0) return fail(errors::OnlyVoterLostData{.node = node.text()});
   return next;
 }
@@ -123,9 +123,9 @@ std::string MemberList::encode() const {
   put_number(out, items.size());
   for (const Member& member : items) {
     put_number(out, member.id);
-    out += fmt::format("{}@{}", member.node, member.address);
+    out += fmt::format("{}@{}", member.node_id, member.address);
     out += '\0';
-    out += encode_membership(member.membership);
+    out += encode_membership(member.type);
   }
   if (std::ranges::any_of(items, [](const Member& member) { return !member.site.empty(); })) {
     for (const Member& member : items)
@@ -150,15 +150,15 @@ Result<MemberList> MemberList::decode(std::string_view bytes) {
     if (end == std::string_view::npos || end + 1 >= bytes.size()) return format_error();
     const std::size_t at = bytes.find('@');
     if (at >= end) return format_error();
-    member.node = NodeId::from_unchecked(std::string(bytes.substr(0, at)));
+    member.node_id = NodeId::from_unchecked(std::string(bytes.substr(0, at)));
     member.address = bytes.substr(at + 1, end - at - 1);
     const char code = bytes[end + 1];
     if (code != kVoter && code != kObserver && code != kJoining) return format_error();
-    member.membership = code == kVoter      ? Membership::voter
-                        : code == kObserver ? Membership::observer
-                                            : Membership::joining;
+    member.type = code == kVoter      ? MemberType::voter
+                        : code == kObserver ? MemberType::observer
+                                            : MemberType::joining;
     bytes.remove_prefix(end + 2);
-    if (member.id == 0 || member.node.empty() || members.find(member.id) != nullptr) return format_error();
+    if (member.id == 0 || member.node_id.empty() || members.find(member.id) != nullptr) return format_error();
     members.items.push_back(std::move(member));
   }
   for (Member& member : members.items) {

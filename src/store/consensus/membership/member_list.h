@@ -12,14 +12,14 @@ namespace cc::consensus {
 
 // The id of a node whose data folder is not known yet, because it was added or the group was restored. The id of its
 // folder replaces it at the first connection. The same for the same `seed`.
-MemberId make_placeholder_id(std::uint64_t seed);
-bool is_placeholder_id(MemberId id);
+MemberId make_placeholder_member_id(std::uint64_t seed);
+bool is_placeholder_member_id(MemberId id);
 
 struct Member {
   MemberId id = 0;
   std::string address;
-  Membership membership = Membership::voter;
-  NodeId node;
+  MemberType type = MemberType::voter;
+  NodeId node_id;
   std::string site{};  // as the node has last reported it to a leader
   friend bool operator==(const Member&, const Member&) = default;
 };
@@ -28,7 +28,7 @@ struct MemberList {
   std::vector<Member> items;
 
   const Member* find(MemberId id) const;
-  const Member* find_node(const NodeId& node) const;
+  const Member* find_by_node_id(const NodeId& node) const;
   bool is_voter(MemberId id) const;
   std::size_t voter_count() const;
   std::size_t quorum_size() const { return voter_count() / 2 + 1; }

@@ -14,14 +14,14 @@
 namespace cc::consensus {
 
 Result<Index> RaftNode::propose_membership_change(const MembershipChange& change) {
-  if ((change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::promote) && !delegate_.can_vote(change.node))
-    return fail(errors::CertificateOfObserverCannotVote{.node = change.node.text()});
-  MemberId id = delegate_.find_member_id(change.node);
-  if (id == 0) id = make_placeholder_id(hash64(fmt::format("{} {}", last_index(), change.node)));
+  if ((change.kind == MembershipChange::Kind::add_voter || change.kind == MembershipChange::Kind::promote) && !delegate_.can_vote(change.node_id))
+    return fail(errors::CertificateOfObserverCannotVote{.node = change.node_id.text()});
+  MemberId id = delegate_.find_member_id(change.node_id);
+  if (id == 0) id = make_placeholder_member_id(hash64(fmt::format("{} {}", last_index(), change.node_id)));
   TRY(const MemberList next, members_.with_change(change, id));
-  const auto can_serve = [this](const Member& member) { return member.membership == Membership::voter && has_state(member.id); };
+  const auto can_serve = [this](const Member& member) { return member.type == MemberType::voter && has_state(member.id); };
   if (std::ranges::any_of(members_.items, can_serve) && std::ranges::none_of(next.items, can_serve)) {
-    return fail(errors::OnlyVoterWithState{.node = change.node.text()});
+    return fail(errors::OnlyVoterWithState{.node = change.node_id.text()});
   }
   return propose_members(next);
 }
@@ -35,26 +35,26 @@ Result<> RaftNode::replace_member_id(const NodeId& node, MemberId new_id) {
 }
 
 Result<Index> RaftNode::set_site(const NodeId& node, const std::string& site) {
-  CHECK(members_.find_node(node) != nullptr, node.text());
+  CHECK(members_.find_by_node_id(node) != nullptr, node.text());
   MemberList next = members_;
-  std::ranges::find(next.items, node, &Member::node)->site = site;
+  std::ranges::find(next.items, node, &Member::node_id)->site = site;
   return propose_members(next);
 }
 
 // raft-rs changes one member at a time: the removal first, then reconcile_voters() makes the other change.
-Result<Index> RaftNode::propose_members(const MemberList& next) {
+Result<Index> RaftNode::propose_members(const MemberList& new_members) {
   if (role() != Role::leader || has_pending_membership_change()) {
     return fail(errors::MembershipChangeInProgress{});
   }
-  const std::vector<cc_change> changes = diff_members(members_, next);
-  const std::string list = next.encode();
+  const std::vector<cc_change> changes = diff_members(members_, new_members);
+  const std::string list = new_members.encode();
   Index index = 0;
   if (changes.empty()) {
-    const Entry entry = make_framed_entry(list, FrameType::members);
-    const cc_bytes data = to_cc_bytes(entry.bytes);
+    const Entry entry = make_framed_entry(list, FrameType::membership);
+    const cc_bytes data = to_ffi_bytes(entry.bytes);
     index = cc_raft_propose(raft_.get(), &data, 1);
   } else {
-    index = cc_raft_change(raft_.get(), changes.data(), 1, to_cc_bytes(list));
+    index = cc_raft_change(raft_.get(), changes.data(), 1, to_ffi_bytes(list));
   }
   if (index == 0) return fail(errors::MembershipChangeNotPossibleNow{});
   pending_change_index_ = index;
@@ -63,13 +63,13 @@ Result<Index> RaftNode::propose_members(const MemberList& next) {
 }
 
 // One of two voters has lost its data folder. Nothing was committed without this node, so it has everything, and
-// continues with the members `next`. raft-rs would wait for a majority of both voters. So the list is written like that
+// continues with the members `new_members`. raft-rs would wait for a majority of both voters. So the list is written like that
 // of a recovered group (Log::recover), and the group is opened again.
 //
 // Exception: this node's log has an uncommitted membership change. The other node may have known that it was committed,
 // and continued with other voters. So that change is applied first.
-Result<> RaftNode::continue_as_sole_voter(const MemberList& next) {
-  if (persisting_count_ > 0 || !unpersisted_.empty() || storage_.is_appending() || storage_.is_saving_snapshot())
+Result<> RaftNode::continue_as_sole_voter(const MemberList& new_members) {
+  if (persisting_count_ > 0 || !unpersisted_readies_.empty() || storage_.is_appending() || storage_.is_saving_snapshot())
     return fail(errors::RaftLogBeingWritten{});
   if (!unapplied_changes_.empty()) {
     TRYV(storage_.save_commit_index(*unapplied_changes_.begin()));
@@ -79,9 +79,9 @@ Result<> RaftNode::continue_as_sole_voter(const MemberList& next) {
   }
   const Term term = status_.term + 1;  // no other node can lead in it
   TRYV(storage_.save_vote(term, self_));
-  const auto list = std::make_shared<const std::string>(next.encode());
+  const auto list = std::make_shared<const std::string>(new_members.encode());
   error_after_write_ = Error(errors::OtherVoterLostData{});
-  append_to_disk({{.term = term, .kind = EntryKind::members, .bytes = *list, .owner = list}});
+  append_to_disk({{.term = term, .kind = EntryKind::membership, .bytes = *list, .bytes_owner = list}});
   return {};
 }
 
@@ -89,10 +89,10 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
   std::vector<std::pair<Index, NodeId>> found;
   for (const Member& member : members_.items) {
     cc_member progress{};
-    const bool is_voter = member.membership == Membership::voter && member.id != self_;
-    if (is_voter && has_state(member.id) && !delegate_.is_slow(member.node) && is_recently_active(member.id) &&
+    const bool is_voter = member.type == MemberType::voter && member.id != self_;
+    if (is_voter && has_state(member.id) && !delegate_.is_slow(member.node_id) && is_recently_active(member.id) &&
         cc_raft_member(raft_.get(), member.id, &progress))
-      found.emplace_back(progress.match, member.node);
+      found.emplace_back(progress.match, member.node_id);
   }
   std::ranges::sort(found, std::greater());
   std::vector<NodeId> nodes;
@@ -104,22 +104,22 @@ std::vector<NodeId> RaftNode::transfer_candidates() const {
 
 Result<> RaftNode::transfer_leadership(const NodeId& to) {
   if (is_transferring_leadership()) return fail(errors::LeadershipTransferInProgress{});
-  const Member* member = members_.find_node(to);
+  const Member* member = members_.find_by_node_id(to);
   if (to.empty()) {
     if (is_sole_voter()) {
       return fail(errors::OnlyVoterCannotStepDown{.node = options_.node_id.text()});
     }
     const std::vector<NodeId> candidates = transfer_candidates();
     if (candidates.empty()) return fail(errors::NoOtherVoterCanLead{});
-    member = members_.find_node(candidates.front());
+    member = members_.find_by_node_id(candidates.front());
   }
   if (member == nullptr) return fail(errors::NodeNotInCluster{.node = to.text()});
   if (member->id == self_) return fail(errors::NodeAlreadyLeads{.node = to.text()});
-  if (member->membership != Membership::voter) {
+  if (member->type != MemberType::voter) {
     return fail(errors::NodeWithoutVoteCannotLead{.node = to.text()});
   }
   if (!has_state(member->id)) return fail(errors::NodeWithoutStateCannotLead{.node = to.text()});
-  if (delegate_.is_slow(member->node)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
+  if (delegate_.is_slow(member->node_id)) return fail(errors::SlowNodeCannotLead{.node = to.text()});
   fail_on_error(cc_raft_transfer(raft_.get(), member->id));
   process_ready();
   return {};

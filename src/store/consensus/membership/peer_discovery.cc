@@ -20,84 +20,84 @@ constexpr Code kRemovedCode = Code::unauthenticated;
 }  // namespace
 
 Result<> PeerDiscovery::on_hello(const NodeInfo& info) {
-  disconnected_.erase(info.node);
+  disconnected_nodes_.erase(info.node_id);
   if (auto registered = restore_registry_.register_peer(info); !registered) {
-    known_peers_.erase(info.node);
+    known_peers_.erase(info.node_id);
     return registered;
   }
-  if (const NodeInfo* const before = find_peer_info(info.node); before != nullptr && before->address != info.address)
-    address_changed_.insert(info.node);
-  known_peers_[info.node] = info;
+  if (const NodeInfo* const before = find_peer_info(info.node_id); before != nullptr && before->address != info.address)
+    nodes_with_new_address_.insert(info.node_id);
+  known_peers_[info.node_id] = info;
   return {};
 }
 
 bool PeerDiscovery::on_rejected(const Peer& peer, const Error& error, const RaftNode* raft) {
   if (error.code == kRemovedCode) {
-    if (!std::exchange(removed_, true)) log.error("this node was removed from its cluster", {{"reason", error}});
+    if (!std::exchange(removed_, true)) kLog.error("this node was removed from its cluster", {{"reason", error}});
     return false;
   }
-  log.error("this node and another one refuse each other",
+  kLog.error("this node and another one refuse each other",
             {{"node", peer.id.text()}, {"address", peer.address}, {"reason", error}});
   rejections_.record_rejection(peer, error);
   if (raft == nullptr) return false;
-  const bool has_leader = !raft->empty() && !raft->is_sole_voter() && !raft->is_stale();
-  return !has_leader && rejections_.is_rejected_by_majority(raft->empty());
+  const bool has_leader = !raft->is_log_empty() && !raft->is_sole_voter() && !raft->is_stale();
+  return !has_leader && rejections_.is_rejected_by_majority(raft->is_log_empty());
 }
 
 bool PeerDiscovery::has_connected(MemberId member) {
-  return !is_placeholder_id(member) || restore_registry_.find_restore_id(member) != 0;
+  return !is_placeholder_member_id(member) || restore_registry_.find_restore_id(member) != 0;
 }
 
 void PeerDiscovery::reconcile_members(RaftNode& raft) {
-  if (raft.empty()) return;
+  if (raft.is_log_empty()) return;
   const bool is_leader = raft.role() == Role::leader && !raft.has_pending_membership_change();
   for (const Member& member : raft.members().items) {
     const bool self = member.id == self_;
-    const NodeInfo* const info = find_peer_info(member.node);
+    const NodeInfo* const info = find_peer_info(member.node_id);
     if (!self && info == nullptr) continue;
-    if (!self && !disconnected_.contains(member.node) && info->member_id != member.id) {
+    if (!self && !disconnected_nodes_.contains(member.node_id) && info->member_id != member.id) {
       if (info->bootstrapped && has_connected(member.id)) continue;  // reject_replaced_members()
-      const NodeId node = member.node;
+      const NodeId node = member.node_id;
       if (!raft.replace_member_id(node, info->member_id)) continue;  // the leader has just been elected
-      log.info("a node has a new data folder, and is catching up", {{"node", node.text()}});
+      kLog.info("a node has a new data folder, and is catching up", {{"node", node.text()}});
       return;
     }
     if (const std::string& site = self ? options_.site : info->site; is_leader && site != member.site) {
-      const NodeId node = member.node;
+      const NodeId node = member.node_id;
       if (!raft.set_site(node, site)) continue;  // it has just been elected
-      log.info("recorded the site of a node", {{"node", node.text()}, {"site", site}});
+      kLog.info("recorded the site of a node", {{"node", node.text()}, {"site", site}});
       return;
     }
     const std::string& address = self ? options_.address : info->address;
-    if (address == member.address) address_changed_.erase(member.node);
+    if (address == member.address) nodes_with_new_address_.erase(member.node_id);
     if (!is_leader || address == member.address) continue;
     // An operator may have added the node under another address that works.
-    if (!self && raft.is_reachable(member.node) && !address_changed_.contains(member.node)) continue;
-    const MembershipChange correction{.kind = MembershipChange::Kind::update_address, .node = member.node, .address = address};
+    if (!self && raft.is_reachable(member.node_id) && !nodes_with_new_address_.contains(member.node_id)) continue;
+    const MembershipChange correction{.kind = MembershipChange::Kind::update_address, .node_id = member.node_id, .address = address};
     const std::string old_address = member.address;
     if (!raft.propose_membership_change(correction)) continue;  // it has just been elected; or the address is another node's
-    log.warn("the address of a node has changed",
-             {{"node", correction.node.text()}, {"address", correction.address}, {"was", old_address}});
+    kLog.warn("the address of a node has changed",
+             {{"node", correction.node_id.text()}, {"address", correction.address}, {"was", old_address}});
     return;
   }
 }
 
 // Only the leader does: followers may not know the new folder yet.
 void PeerDiscovery::reject_replaced_members(Network& network, const RaftNode& raft) {
-  if (raft.role() != Role::leader || raft.has_pending_membership_change()) return replaced_.clear();
+  if (raft.role() != Role::leader || raft.has_pending_membership_change()) return replaced_at_.clear();
   const SteadyTime now = clock_.now();
   for (const Member& member : raft.members().items) {
-    const NodeInfo* const info = find_peer_info(member.node);
+    const NodeInfo* const info = find_peer_info(member.node_id);
     const bool replaced = info != nullptr && info->bootstrapped && info->member_id != member.id &&
-                          !disconnected_.contains(member.node) && has_connected(member.id);
+                          !disconnected_nodes_.contains(member.node_id) && has_connected(member.id);
     if (!replaced || member.id == self_) {
-      replaced_.erase(member.node);
+      replaced_at_.erase(member.node_id);
       continue;
     }
-    const SteadyTime since = replaced_.emplace(member.node, now).first->second;
+    const SteadyTime since = replaced_at_.emplace(member.node_id, now).first->second;
     if (now - since < 2 * options_.election_timeout) continue;
-    replaced_.erase(member.node);
-    network.reject(member.node, errors::NodeReplacedInCluster{.node = member.node.text()});
+    replaced_at_.erase(member.node_id);
+    network.reject_peer(member.node_id, errors::NodeReplacedInCluster{.node = member.node_id.text()});
   }
 }
 
@@ -107,11 +107,11 @@ void PeerDiscovery::reject_removed_members(Network& network, const RaftNode& raf
   if (raft.role() != Role::leader || raft.has_pending_membership_change()) return removal_notice_at_.clear();
   const SteadyTime now = clock_.now();
   for (const auto& [node, info] : known_peers_) {
-    if (!info.bootstrapped || disconnected_.contains(node) || raft.members().find_node(node) != nullptr) continue;
+    if (!info.bootstrapped || disconnected_nodes_.contains(node) || raft.members().find_by_node_id(node) != nullptr) continue;
     SteadyTime& next = removal_notice_at_.emplace(node, now + 2 * options_.election_timeout).first->second;
     if (now < next) continue;
     next = now + kNoticeInterval;
-    network.reject(
+    network.reject_peer(
         node, {kRemovedCode, fmt::format("node {} was removed from the cluster: stop it. To use it again remove its data "
                                      "folder, and add it with: config-center cluster add",
                                      node)});
@@ -121,34 +121,34 @@ void PeerDiscovery::reject_removed_members(Network& network, const RaftNode& raf
 // Nodes without a log do not know the members, so the survivors tell them.
 void PeerDiscovery::detect_quorum_loss(const RaftNode& raft) {
   constexpr std::chrono::minutes kLogInterval{1};
-  survivor_.reset();
+  survivor_info_.reset();
   removed_ = removed_ && raft.is_stale();  // it may have been added again
-  if (!raft.is_stale() || removed_) return quorum_loss_.reset();
+  if (!raft.is_stale() || removed_) return quorum_loss_error_.reset();
   std::vector<NodeInfo> survivors;
   if (raft.is_bootstrapped()) {
-    if (!has_lost_quorum(raft.members(), known_peers_)) return quorum_loss_.reset();  // whatever others claim
-    survivor_ = SurvivorInfo{.is_voter = raft.members().is_voter(self_), .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
+    if (!has_lost_quorum(raft.members(), known_peers_)) return quorum_loss_error_.reset();  // whatever others claim
+    survivor_info_ = SurvivorInfo{.is_voter = raft.members().is_voter(self_), .last_entry = {.term = raft.last_term(), .index = raft.last_index()}};
     survivors.push_back(local_info(&raft));
   }
   // Also those that are not connected now: while the best one restarts, an older log must not be named.
   for (const auto& [node, info] : known_peers_) {
-    if (info.survivor) survivors.push_back(info);
+    if (info.survivor_info) survivors.push_back(info);
   }
-  if (survivors.empty()) return quorum_loss_.reset();
+  if (survivors.empty()) return quorum_loss_error_.reset();
   Error error = quorum_loss_error(survivors);
   const SteadyTime now = clock_.now();
-  if (!quorum_loss_ || quorum_loss_->message != error.message || now - quorum_loss_logged_at_ >= kLogInterval) {
-    log.error("the cluster has lost its majority", {{"reason", error}});
+  if (!quorum_loss_error_ || quorum_loss_error_->message != error.message || now - quorum_loss_logged_at_ >= kLogInterval) {
+    kLog.error("the cluster has lost its majority", {{"reason", error}});
     quorum_loss_logged_at_ = now;
   }
-  quorum_loss_ = std::move(error);
+  quorum_loss_error_ = std::move(error);
 }
 
 void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
   NodeInfo current = local_info(&raft);
   if (current.bootstrapped != sent_info_.bootstrapped || current.cluster_id != sent_info_.cluster_id || current.initial_member_ids != sent_info_.initial_member_ids ||
-      current.versions != sent_info_.versions || current.missing_state != sent_info_.missing_state ||
-      current.first_index != sent_info_.first_index || current.survivor != sent_info_.survivor) {
+      current.command_versions != sent_info_.command_versions || current.missing_state != sent_info_.missing_state ||
+      current.first_index != sent_info_.first_index || current.survivor_info != sent_info_.survivor_info) {
     sent_info_ = current;
     network.set_local_info(std::move(current));
   }
@@ -158,13 +158,13 @@ void PeerDiscovery::update_connections(Network& network, const RaftNode& raft) {
       peers.push_back({.id = id, .address = address});
   };
   for (const Member& member : raft.members().items)
-    add(member.node, member.address);
+    add(member.node_id, member.address);
   if (raft.members().empty()) {
     for (const Peer& peer : options_.peers)
       add(peer.id, peer.address);
   }
-  if (peers == connected_to_) return;
-  connected_to_ = peers;
+  if (peers == dialed_peers_) return;
+  dialed_peers_ = peers;
   rejections_.set_peers(options_.peers.empty() ? peers : options_.peers, options_.node_id);
   network.set_peers(std::move(peers));
 }
@@ -176,10 +176,10 @@ const NodeInfo* PeerDiscovery::find_peer_info(const NodeId& node) const {
 
 bool PeerDiscovery::can_reach_quorum(const MemberList& members) const {
   const auto counts = [this](const Member& member) {
-    if (member.membership != Membership::voter) return false;
+    if (member.type != MemberType::voter) return false;
     if (member.id == self_) return true;
-    const NodeInfo* const info = find_peer_info(member.node);
-    return info != nullptr && info->member_id == member.id && !disconnected_.contains(member.node);
+    const NodeInfo* const info = find_peer_info(member.node_id);
+    return info != nullptr && info->member_id == member.id && !disconnected_nodes_.contains(member.node_id);
   };
   return std::cmp_greater_equal(std::ranges::count_if(members.items, counts), members.quorum_size());
 }
@@ -193,17 +193,17 @@ NodeId PeerDiscovery::find_node_id(MemberId member) const {
 
 bool PeerDiscovery::can_reach_voter(const MemberList& members) const {
   return std::ranges::any_of(members.items, [this](const Member& member) {
-    return member.membership == Membership::voter && known_peers_.contains(member.node) && !disconnected_.contains(member.node);
+    return member.type == MemberType::voter && known_peers_.contains(member.node_id) && !disconnected_nodes_.contains(member.node_id);
   });
 }
 
-std::uint64_t PeerDiscovery::max_common_version(const MemberList& members, std::uint64_t local_version) const {
+std::uint64_t PeerDiscovery::max_common_command_version(const MemberList& members, std::uint64_t local_version) const {
   std::uint64_t lowest = local_version;
   for (const Member& member : members.items) {
     if (member.id == self_) continue;
-    const NodeInfo* const info = find_peer_info(member.node);
-    if (info == nullptr || disconnected_.contains(member.node)) return 0;
-    lowest = std::min(lowest, info->versions.supported);
+    const NodeInfo* const info = find_peer_info(member.node_id);
+    if (info == nullptr || disconnected_nodes_.contains(member.node_id)) return 0;
+    lowest = std::min(lowest, info->command_versions.supported);
   }
   return lowest;
 }
@@ -211,23 +211,23 @@ std::uint64_t PeerDiscovery::max_common_version(const MemberList& members, std::
 std::string_view PeerDiscovery::find_encryption_public_key(const NodeId& node) const {
   if (node == options_.node_id) return options_.encryption_public_key;
   const NodeInfo* const info = find_peer_info(node);
-  return info == nullptr || disconnected_.contains(node) ? std::string_view() : info->encryption_public_key;
+  return info == nullptr || disconnected_nodes_.contains(node) ? std::string_view() : info->encryption_public_key;
 }
 
 NodeInfo PeerDiscovery::local_info(const RaftNode* raft) {
-  NodeInfo out{.node = options_.node_id,
+  NodeInfo out{.node_id = options_.node_id,
                .member_id = self_,
                .restore_id = restore_registry_.find_restore_id(self_),
                .address = options_.address,
                .site = options_.site,
                .cluster_id = state_machine_.cluster_id(),
-               .versions = state_machine_.command_versions(),
+               .command_versions = state_machine_.command_versions(),
                .encryption_public_key = options_.encryption_public_key};
   out.observer_only = options_.observer_only;
   out.missing_state = raft != nullptr && raft->is_state_missing();
   if (out.missing_state) out.first_index = raft->first_index();
   out.bootstrapped = raft != nullptr && raft->is_bootstrapped();
-  out.survivor = survivor_;
+  out.survivor_info = survivor_info_;
   if (out.bootstrapped) return out;
   out.join_as = options_.join_as;
   out.restoring = options_.restore_from_backup;

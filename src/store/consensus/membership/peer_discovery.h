@@ -26,7 +26,7 @@ class PeerDiscovery {
   // --- events ---
   // Returns an error if the node must be rejected, with the reason.
   Result<> on_hello(const NodeInfo& info);
-  void on_disconnected(const NodeId& node) { disconnected_.insert(node); }
+  void on_disconnected(const NodeId& node) { disconnected_nodes_.insert(node); }
   void record_contact(const NodeId& node) { rejections_.record_contact(node); }  // a message between members arrived
   // Whether most members reject this node, so that it should stop. `raft` null: the group is not open.
   bool on_rejected(const Peer& peer, const Error& error, const RaftNode* raft);
@@ -54,13 +54,13 @@ class PeerDiscovery {
   bool can_reach_quorum(const MemberList& members) const;
   NodeId find_node_id(MemberId member) const;
   bool can_reach_voter(const MemberList& members) const;  // whether another voter is connected
-  // Status::max_common_version. `local_version`: the newest version that this node knows.
-  std::uint64_t max_common_version(const MemberList& members, std::uint64_t local_version) const;
+  // Status::max_common_command_version. `local_version`: the newest version that this node knows.
+  std::uint64_t max_common_command_version(const MemberList& members, std::uint64_t local_version) const;
   std::string_view find_encryption_public_key(const NodeId& node) const;                    // Status::Server::encryption_public_key
   const std::string& wait_reason() const { return wait_reason_; }                   // Status::wait_reason
   bool is_removed() const { return removed_; }                                     // Status::is_removed
   std::vector<Status::JoinRequest> join_requests(const MemberList& members) const;      // Status::join_requests
-  const std::optional<Error>& quorum_loss() const { return quorum_loss_; }  // Status::quorum_loss
+  const std::optional<Error>& quorum_loss() const { return quorum_loss_error_; }  // Status::quorum_loss
   bool can_restore() const { return can_restore_; }  // LogCallbacks::can_restore, as of the last bootstrap_or_join()
   void clear_wait_reason() { wait_reason_.clear(); }
 
@@ -75,18 +75,18 @@ class PeerDiscovery {
   const MemberId self_;  // of this node's folder
   const SteadyTime started_at_ = clock_.now();
   std::map<NodeId, NodeInfo> known_peers_;   // the last report of each node since this process started
-  std::set<NodeId> disconnected_;            // those that are not connected now
-  std::set<NodeId> address_changed_;           // those that have reported a new address, which the log does not have yet
-  std::map<NodeId, SteadyTime> replaced_;  // nodes with a replaced folder, and the time when it was noticed
+  std::set<NodeId> disconnected_nodes_;            // those that are not connected now
+  std::set<NodeId> nodes_with_new_address_;           // those that have reported a new address, which the log does not have yet
+  std::map<NodeId, SteadyTime> replaced_at_;  // nodes with a replaced folder, and the time when it was noticed
   RestoreRegistry restore_registry_;
   RejectionTracker rejections_;
   NodeInfo sent_info_;
-  std::vector<Peer> connected_to_;
+  std::vector<Peer> dialed_peers_;
   std::string wait_reason_;
   bool removed_ = false;
   bool can_restore_ = false;
-  std::optional<SurvivorInfo> survivor_;  // NodeInfo::survivor of this node
-  std::optional<Error> quorum_loss_;
+  std::optional<SurvivorInfo> survivor_info_;  // NodeInfo::survivor_info of this node
+  std::optional<Error> quorum_loss_error_;
   SteadyTime quorum_loss_logged_at_{};
   std::map<NodeId, SteadyTime> removal_notice_at_;  // when removed nodes are informed next
 };

@@ -4,19 +4,19 @@
 
 namespace cc::consensus {
 
-VoterList make_voter_list(const MemberList& members, Index index) {
-  VoterList list{.index = index, .nodes = {}};
+VoterList make_voter_list(const MemberList& members, Index members_index) {
+  VoterList list{.members_index = members_index, .nodes = {}};
   for (const Member& member : members.items) {
-    if (member.membership != Membership::observer) list.nodes.push_back(member.node);
+    if (member.type != MemberType::observer) list.nodes.push_back(member.node_id);
   }
   return list;
 }
 
 void PeerTrust::record_certificate(const NodeId& node, bool observer_only) {
   if (observer_only) {
-    observers_only_.insert(node);
+    observer_only_nodes_.insert(node);
   } else {
-    observers_only_.erase(node);
+    observer_only_nodes_.erase(node);
   }
 }
 
@@ -25,17 +25,17 @@ bool PeerTrust::is_known_voter(const NodeId& node, const MemberList& members) co
   if (members.find(self_) == nullptr)
     return options_.peers.size() <= 1 || std::ranges::count(options_.peers, node, &Peer::id) > 0;
   // A joining member may be a voter already: a node can learn late that an entry was committed.
-  const Member* const member = members.find_node(node);
-  return member != nullptr && member->membership != Membership::observer;
+  const Member* const member = members.find_by_node_id(node);
+  return member != nullptr && member->type != MemberType::observer;
 }
 
-bool PeerTrust::is_voter(const NodeId& node, const MemberList& members, Index index) const {
+bool PeerTrust::is_voter(const NodeId& node, const MemberList& members, Index members_index) const {
   if (!can_vote(node)) return false;
   if (is_known_voter(node, members)) return true;
-  if (members.find(self_) == nullptr) index = 0;
-  return std::ranges::any_of(reported_, [&](const auto& report) {
+  if (members.find(self_) == nullptr) members_index = 0;
+  return std::ranges::any_of(voter_list_by_reporter_, [&](const auto& report) {
     const auto& [reporter, list] = report;
-    return list.index > index && std::ranges::count(list.nodes, node) > 0 && is_known_voter(reporter, members);
+    return list.members_index > members_index && std::ranges::count(list.nodes, node) > 0 && is_known_voter(reporter, members);
   });
 }
 

@@ -13,10 +13,10 @@ namespace cc::consensus {
 
 // The members that vote or are about to, as of one entry of the log.
 struct VoterList {
-  Index index = 0;
+  Index members_index = 0;
   std::vector<NodeId> nodes;
 };
-VoterList make_voter_list(const MemberList& members, Index index);
+VoterList make_voter_list(const MemberList& members, Index members_index);
 
 class PeerTrust {
  public:
@@ -25,21 +25,21 @@ class PeerTrust {
 
   // `observer_only`: NodeInfo::observer_only. It holds until the next hello of the node.
   void record_certificate(const NodeId& node, bool observer_only);
-  bool can_vote(const NodeId& node) const { return !observers_only_.contains(node); }
+  bool can_vote(const NodeId& node) const { return !observer_only_nodes_.contains(node); }
 
-  void on_voter_list(const NodeId& from, VoterList list) { reported_[from] = std::move(list); }
+  void on_voter_list(const NodeId& from, VoterList list) { voter_list_by_reporter_[from] = std::move(list); }
 
-  // `members`, `index`: the list that this node has applied. It may be old, so a newer list of one of its voters also
+  // `members`, `members_index`: the list that this node has applied. It may be old, so a newer list of one of its voters also
   // counts. Until the list has this node, raft.peers takes its place; without that setting all nodes are trusted.
-  bool is_voter(const NodeId& node, const MemberList& members, Index index) const;
+  bool is_voter(const NodeId& node, const MemberList& members, Index members_index) const;
 
  private:
   bool is_known_voter(const NodeId& node, const MemberList& members) const;
 
   const Options& options_;
   const MemberId self_;
-  std::map<NodeId, VoterList> reported_;
-  std::set<NodeId> observers_only_;
+  std::map<NodeId, VoterList> voter_list_by_reporter_;
+  std::set<NodeId> observer_only_nodes_;
 };
 
 }  // namespace cc::consensus

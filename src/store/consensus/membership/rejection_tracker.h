@@ -22,7 +22,7 @@ class RejectionTracker {
   void record_rejection(const Peer& peer, const Error& error);
   // A message between members arrived: the node accepts this one. A new connection alone does not count: the node may
   // reject this one right after it.
-  void record_contact(const NodeId& node) { counts_.erase(node); }
+  void record_contact(const NodeId& node) { rejection_counts_.erase(node); }
 
   // True after two rejections by the leader, or after two by each of a majority since they were last heard: a majority
   // of the other nodes if this node has no log, else a majority of all nodes.
@@ -30,8 +30,8 @@ class RejectionTracker {
 
  private:
   std::vector<Peer> peers_;
-  std::map<NodeId, int> counts_;
-  int leader_rejections_ = 0;
+  std::map<NodeId, int> rejection_counts_;
+  int leader_rejection_count_ = 0;
 };
 
 }  // namespace cc::consensus

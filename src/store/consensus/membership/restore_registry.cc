@@ -28,7 +28,7 @@ Result<> RestoreRegistry::register_peer(const NodeInfo& peer) {
   const auto found = restore_ids_.find(peer.member_id);
   if (found == restore_ids_.end()) return add(peer.member_id, peer.restore_id);
   if (found->second == peer.restore_id) return {};
-  return fail(errors::NodeRestoredAlone{.node = peer.node.text()});
+  return fail(errors::NodeRestoredAlone{.node = peer.node_id.text()});
 }
 
 // Lines of "MEMBER NUMBER".

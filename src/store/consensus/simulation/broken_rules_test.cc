@@ -33,10 +33,10 @@ class BrokenRule : public testing::Test {
   ~BrokenRule() override { cc_raft_break_rule(static_cast<std::uint32_t>(Rule::none)); }
 
   // Simulates clusters until one violates a guarantee.
-  static void expect_violation(const Scenario& scenario, Rule rule, const StorageRules& storage_rules) {
+  static void expect_violation(const Scenario& scenario, Rule rule, const DurabilityOptions& storage_rules) {
     constexpr std::uint64_t kMaxClusters = 20'000;
     cc_raft_break_rule(static_cast<std::uint32_t>(rule));
-    Counters counters;
+    EventCounts counters;
     for (std::uint64_t seed = 1; seed <= kMaxClusters; ++seed) {
       const auto violation = simulate(scenario, seed, storage_rules, counters);
       if (!violation) continue;
@@ -47,19 +47,19 @@ class BrokenRule : public testing::Test {
   }
 };
 
-constexpr Scenario kLateTransfers{.nodes = 3, .late_transfers = true};
-constexpr Scenario kChangingMembers{.nodes = 3, .membership_changes = true};
-constexpr Scenario kLostDirectories{.nodes = 3, .membership_changes = true, .directory_loss = true};
+constexpr Scenario kLateTransfers{.node_count = 3, .delayed_leadership_transfers = true};
+constexpr Scenario kChangingMembers{.node_count = 3, .membership_changes = true};
+constexpr Scenario kLostDirectories{.node_count = 3, .membership_changes = true, .directory_loss = true};
 
 TEST_F(BrokenRule, RestartedNodeKnowsThatMembershipChangesAreCommitted) {
   // A caller that passes the commit index hides this error.
-  expect_violation(kChangingMembers, Rule::committed_members, {.keeps_commit_index = false});
+  expect_violation(kChangingMembers, Rule::committed_members, {.persists_commit_index = false});
 }
 TEST_F(BrokenRule, RestartedNodeKnowsThatTheLastMembershipChangeIsCommitted) {
-  expect_violation(kLostDirectories, Rule::none, {.keeps_commit_index = false});
+  expect_violation(kLostDirectories, Rule::none, {.persists_commit_index = false});
 }
 TEST_F(BrokenRule, VoteIsOnDiskBeforeMessagesAreSent) {
-  expect_violation({.nodes = 1, .membership_changes = true, .only_observers = true}, Rule::none, {.syncs_vote = false});
+  expect_violation({.node_count = 1, .membership_changes = true, .join_as_observers = true}, Rule::none, {.syncs_vote = false});
 }
 TEST_F(BrokenRule, SnapshotListsItsReceiver) {
   expect_violation(kChangingMembers, Rule::snapshot_lists_receiver, {});

@@ -9,22 +9,22 @@
 
 namespace cc::consensus::simulation {
 
-void Cluster::bootstrap(std::uint64_t size) {
+void Cluster::bootstrap(std::uint64_t node_count) {
   std::vector<Peer> initial_members;
-  for (int number = 1; nodes.size() < size; ++number) {
+  for (int number = 1; nodes.size() < node_count; ++number) {
     const Node& added = *nodes.emplace_back(std::make_unique<Node>(*this, number));
     initial_members.push_back({.id = added.id(), .address = added.options.address});
   }
   for (const auto& member : nodes) {
     member->options.peers = initial_members;
-    member->options.join = false;
+    member->options.join_existing = false;
     member->start();
     member->options.peers.clear();
-    member->options.join = true;  // after it has lost its folder
+    member->options.join_existing = true;  // after it has lost its folder
   }
   const std::uint64_t start_step = world.step;
   while (std::ranges::any_of(nodes, [](const auto& member) { return member->disk.last_index() == 0; })) {
-    if (world.step - start_step > 50 * kStepsPerElectionTimeout) throw Violation{"the cluster does not form"};
+    if (world.step - start_step > 50 * kStepsPerElectionTimeout) throw InvariantViolation{"the cluster does not form"};
     run(1);
   }
 }
@@ -49,18 +49,18 @@ Node* Cluster::leader() {
   return found;
 }
 
-void Cluster::block(const Node& from, const Node& to) {
-  blocked_.emplace(from.number, to.number);
+void Cluster::block_link(const Node& from, const Node& to) {
+  blocked_links_.emplace(from.number, to.number);
   connections_changed_ = true;
 }
 
-void Cluster::unblock_all() {
-  blocked_.clear();
+void Cluster::unblock_all_links() {
+  blocked_links_.clear();
   connections_changed_ = true;
 }
 
 void Cluster::clear_faults() {
-  unblock_all();
+  unblock_all_links();
   faults = {};
   world.max_write_steps = 5;
   for (const auto& member : nodes)
@@ -71,14 +71,14 @@ void Cluster::clear_faults() {
 
 // Two nodes are connected if one of them wants that. Each direction begins with a hello.
 void Cluster::update_connections() {
-  mark_disturbed();
+  record_network_fault();
   for (const auto& to : nodes) {
     if (!to->replica_) continue;
     for (const auto& from : nodes) {
       if (!from->replica_ || from == to) continue;
-      if (blocked_.contains({from->number, to->number}) || !(from->has_peer(*to) || to->has_peer(*from))) {
-        if (to->hellos_.erase(from->number) != 0) to->replica_->on_disconnected(from->id());
-      } else if (std::exchange(to->hellos_[from->number], from->info_version_) != from->info_version_) {
+      if (blocked_links_.contains({from->number, to->number}) || !(from->has_peer(*to) || to->has_peer(*from))) {
+        if (to->info_version_by_peer_.erase(from->number) != 0) to->replica_->on_disconnected(from->id());
+      } else if (std::exchange(to->info_version_by_peer_[from->number], from->info_version_) != from->info_version_) {
         to->replica_->on_hello(from->info_);
       }
     }
@@ -88,8 +88,8 @@ void Cluster::update_connections() {
 // Messages of raft-rs are lost, repeated and reordered, and may reach a later process or data folder of the receiver.
 // The others arrive at most once, in order, and only in the process that was connected when they were sent.
 void Cluster::send(Node& from, Node& to, std::string bytes) {
-  if (!to.hellos_.contains(from.number)) return;
-  const auto decoded = decode(bytes);
+  if (!to.info_version_by_peer_.contains(from.number)) return;
+  const auto decoded = decode_message(bytes);
   if (!decoded) throw_violation(from.id(), "sends a message that cannot be read");
   const bool is_raft = std::holds_alternative<RaftMessage>(decoded->content);
   const std::uint64_t sent = transmit(from, to, bytes.size());
@@ -98,11 +98,11 @@ void Cluster::send(Node& from, Node& to, std::string bytes) {
     const bool is_held = is_raft && world.chance(hold_probability);
     std::uint64_t arrival_step = sent + 1 + world.random(is_held ? 30 * kStepsPerElectionTimeout : faults.max_delay_steps);
     if (!is_held && (!is_raft || preserve_order || faults.bytes_per_step != 0)) {
-      std::uint64_t& last = links_[{from.number, to.number}].last_arrival;
+      std::uint64_t& last = links_[{from.number, to.number}].last_arrival_step;
       last = arrival_step = std::max(arrival_step, last);
-      if (arrival_step > from.clock.step() + 1 + NetworkFaults().max_delay_steps) disturbed_at_ = std::max(disturbed_at_, arrival_step);
+      if (arrival_step > from.clock.step() + 1 + NetworkFaults().max_delay_steps) last_network_fault_step_ = std::max(last_network_fault_step_, arrival_step);
     }
-    packets_.emplace(arrival_step, Packet{.from = &from,
+    packets_by_arrival_step_.emplace(arrival_step, Packet{.from = &from,
                                      .to = &to,
                                      .bytes = bytes,
                                      .receiver_incarnation = is_raft ? std::nullopt : std::optional(to.incarnation_),
@@ -113,19 +113,19 @@ void Cluster::send(Node& from, Node& to, std::string bytes) {
 // Returns the step at which the last byte leaves. On a thin link, the receiver sees the parts of a long message arrive.
 std::uint64_t Cluster::transmit(Node& from, Node& to, std::size_t bytes) {
   if (faults.bytes_per_step == 0) return from.clock.step();
-  double& busy_until = links_[{from.number, to.number}].busy_until;
-  const double start_step = std::max(busy_until, static_cast<double>(from.clock.step()));
-  busy_until = start_step + static_cast<double>(bytes) / static_cast<double>(faults.bytes_per_step);
-  const auto end_step = static_cast<std::uint64_t>(busy_until);
+  double& busy_until_step = links_[{from.number, to.number}].busy_until_step;
+  const double start_step = std::max(busy_until_step, static_cast<double>(from.clock.step()));
+  busy_until_step = start_step + static_cast<double>(bytes) / static_cast<double>(faults.bytes_per_step);
+  const auto end_step = static_cast<std::uint64_t>(busy_until_step);
   constexpr std::uint64_t kStepsPerFragment = kStepsPerElectionTimeout / 8;
   for (auto step = static_cast<std::uint64_t>(start_step) + kStepsPerFragment; step < end_step; step += kStepsPerFragment)
-    packets_.emplace(step, Packet{.from = &from, .to = &to, .receiver_incarnation = to.incarnation_});
+    packets_by_arrival_step_.emplace(step, Packet{.from = &from, .to = &to, .receiver_incarnation = to.incarnation_});
   return end_step;
 }
 
 void Cluster::deliver_packets() {
-  while (!packets_.empty() && packets_.begin()->first <= world.step) {
-    Packet packet = std::move(packets_.extract(packets_.begin()).mapped());
+  while (!packets_by_arrival_step_.empty() && packets_by_arrival_step_.begin()->first <= world.step) {
+    Packet packet = std::move(packets_by_arrival_step_.extract(packets_by_arrival_step_.begin()).mapped());
     Node& to = *packet.to;
     if (!to.replica_ || packet.receiver_incarnation.value_or(to.incarnation_) != to.incarnation_) continue;
     if (packet.bytes.empty()) {
@@ -136,14 +136,14 @@ void Cluster::deliver_packets() {
   }
 }
 
-void Cluster::release_held(const Node& to) {
-  for (auto it = packets_.begin(); it != packets_.end();) {
+void Cluster::release_held_packets(const Node& to) {
+  for (auto it = packets_by_arrival_step_.begin(); it != packets_by_arrival_step_.end();) {
     const auto current = it++;
     if (!current->second.is_held || current->second.to != &to) continue;
-    auto packet = packets_.extract(current);
+    auto packet = packets_by_arrival_step_.extract(current);
     packet.key() = world.step + 1;
     packet.mapped().is_held = false;
-    packets_.insert(std::move(packet));
+    packets_by_arrival_step_.insert(std::move(packet));
   }
 }
 
@@ -153,7 +153,7 @@ void Cluster::run(std::uint64_t steps) {
     if (std::exchange(connections_changed_, false)) update_connections();
     deliver_packets();
     for (const auto& member : nodes) {
-      if (member->step() && member->log_ != nullptr && member->log_->is_replacing_log()) release_held(*member);
+      if (member->step() && member->log_ != nullptr && member->log_->is_replacing_log()) release_held_packets(*member);
     }
     check_staleness();
   }
@@ -171,8 +171,8 @@ void Cluster::record_client_observation(const Node& node, Index index) {
 void Cluster::check_staleness() {
   // The longest lease, after one of the leader itself, and what the clocks may differ.
   constexpr std::uint64_t kLeaseSteps = 5 * kStepsPerElectionTimeout / 2;
-  if (faults != NetworkFaults() || !blocked_.empty()) mark_disturbed();
-  const bool is_stable = world.step > disturbed_at_ + kLeaseSteps;
+  if (faults != NetworkFaults() || !blocked_links_.empty()) record_network_fault();
+  const bool is_stable = world.step > last_network_fault_step_ + kLeaseSteps;
   if (!is_stable) observed_index_ = {};
   for (; !pending_observations_.empty() && pending_observations_.begin()->first <= world.step; pending_observations_.erase(pending_observations_.begin())) {
     const auto [by_observer, index] = pending_observations_.begin()->second;

@@ -13,10 +13,10 @@ constexpr std::uint64_t kStateBytes = 100;
 
 Entry deep_copy(const Entry& entry) {
   const auto bytes = std::make_shared<const std::string>(entry.bytes);
-  return {.term = entry.term, .kind = entry.kind, .bytes = *bytes, .owner = bytes};
+  return {.term = entry.term, .kind = entry.kind, .bytes = *bytes, .bytes_owner = bytes};
 }
 
-std::string state_digest(const State& state) {
+std::string state_digest(const AppliedState& state) {
   return fmt::format("{:032}", state.hash);
 }
 
@@ -42,7 +42,7 @@ class SimulatedSnapshot final : public StateMachine::Snapshot {
 
  private:
   Disk& disk_;
-  const State state_;
+  const AppliedState state_;
   const bool fails_;
 };
 
@@ -50,13 +50,13 @@ class SimulatedSnapshot final : public StateMachine::Snapshot {
 
 void JobQueue::add(std::uint64_t step, std::move_only_function<void()> job) {
   jobs_.emplace(step, std::move(job));
-  next_ = std::min(next_, step);
+  next_due_step_ = std::min(next_due_step_, step);
 }
 
 void JobQueue::run_due(std::uint64_t step) {
   while (has_due_job(step)) {
     auto job = jobs_.extract(jobs_.begin());
-    next_ = jobs_.empty() ? UINT64_MAX : jobs_.begin()->first;
+    next_due_step_ = jobs_.empty() ? UINT64_MAX : jobs_.begin()->first;
     job.mapped()();
   }
 }
@@ -66,7 +66,7 @@ void JobQueue::run_due(std::uint64_t step) {
 Result<> SimulatedLog::bootstrap(const MemberList& members) {
   disk_.log.term = 1;
   const std::string list = members.encode();
-  disk_.log.entries.push_back(deep_copy({.term = 1, .kind = EntryKind::members, .bytes = list}));
+  disk_.log.entries.push_back(deep_copy({.term = 1, .kind = EntryKind::membership, .bytes = list}));
   return {};
 }
 
@@ -81,20 +81,20 @@ Result<LogStorage::LoadResult> SimulatedLog::load() {
     stored.entries.clear();
     stored.first_index = index + 1;
   }
-  return LoadResult{.stored = stored, .snapshot_reference = disk_.reference};
+  return LoadResult{.state = stored, .snapshot_reference = disk_.snapshot_reference};
 }
 
 Result<> SimulatedLog::save_vote(Term term, MemberId vote) {
   TRYV(sync_blocking());
-  if (!world_.rules.syncs_vote) {
+  if (!world_.durability.syncs_vote) {
     unsynced_vote_ = {term, vote};
     return {};
   }
   PersistentState& stored = disk_.log;
   if (term < stored.term) throw_violation(disk_.node, "returns to an older term");
-  if (term == stored.term && stored.vote != 0 && vote != stored.vote) throw_violation(disk_.node, "votes twice in a term");
+  if (term == stored.term && stored.voted_for != 0 && vote != stored.voted_for) throw_violation(disk_.node, "votes twice in a term");
   stored.term = term;
-  stored.vote = vote;
+  stored.voted_for = vote;
   return {};
 }
 
@@ -105,11 +105,11 @@ Result<> SimulatedLog::save_commit_index(Index index) {
 }
 
 std::uint64_t SimulatedLog::sync_completion_step() const {
-  return std::max(clock_.step() + disk_.faults.sync_steps, disk_.hangs_until);
+  return std::max(clock_.step() + disk_.faults.sync_steps, disk_.hangs_until_step);
 }
 
 std::uint64_t SimulatedLog::write_completion_step() {
-  return sync_completion_step() + 1 + world_.random(world_.max_write_steps * disk_.faults.slowdown);
+  return sync_completion_step() + 1 + world_.random(world_.max_write_steps * disk_.faults.slowdown_factor);
 }
 
 Result<> SimulatedLog::sync_blocking() {
@@ -125,16 +125,16 @@ void SimulatedLog::append(std::vector<Entry> entries) {
   jobs.add(write_completion_step(), [this] {
     const bool fails = std::exchange(disk_.faults.fail_next_write, false) || disk_.faults.fail_all_writes;
     write_entries(fails ? world_.random(entries_.size()) : entries_.size());
-    if (unsynced_vote_) std::tie(disk_.log.term, disk_.log.vote) = *unsynced_vote_;
+    if (unsynced_vote_) std::tie(disk_.log.term, disk_.log.voted_for) = *unsynced_vote_;
     writing_ = false;
     delegate().on_appended(fails ? fail(Code::unavailable, "the disk failed") : Result<>(), {});
   });
 }
 
-void SimulatedLog::truncate(Index from) {
-  if (writing_ || is_saving_snapshot() || from < disk_.log.first_index || from <= disk_.log.snapshot.index || from > disk_.last_index())
-    throw_violation(disk_.node, fmt::format("truncates its log at {} when the storage does not allow it", from));
-  truncate_from_ = from;
+void SimulatedLog::truncate(Index from_index) {
+  if (writing_ || is_saving_snapshot() || from_index < disk_.log.first_index || from_index <= disk_.log.snapshot.index || from_index > disk_.last_index())
+    throw_violation(disk_.node, fmt::format("truncates its log at {} when the storage does not allow it", from_index));
+  truncate_from_ = from_index;
 }
 
 void SimulatedLog::write_entries(std::size_t count) {
@@ -156,8 +156,8 @@ void SimulatedLog::save_snapshot(const SnapshotMetadata& metadata, std::string r
 
 void SimulatedLog::write_snapshot_record() {
   disk_.log.snapshot = snapshot_->metadata;
-  disk_.reference = snapshot_->reference;
-  disk_.trimmed = false;
+  disk_.snapshot_reference = snapshot_->reference;
+  disk_.log_compacted = false;
 }
 
 // FileLogStorage removes whole segments, so it keeps at least as many entries.
@@ -172,14 +172,14 @@ void SimulatedLog::remove_entries() {
   if (after > disk_.last_index() + 1) throw_violation(disk_.node, "has a gap in its log");
   for (; stored.first_index + snapshot_->trailing_entries < after; ++stored.first_index) {
     stored.entries.pop_front();
-    disk_.trimmed = true;
+    disk_.log_compacted = true;
   }
 }
 
-void SimulatedLog::run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> done) {
-  jobs.add(write_completion_step(), [work = std::move(work), done = std::move(done)]() mutable {
+void SimulatedLog::run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
+  jobs.add(write_completion_step(), [work = std::move(work), on_done = std::move(on_done)]() mutable {
     work();
-    done();
+    on_done();
   });
 }
 
@@ -196,7 +196,7 @@ void SimulatedLog::crash() {
 
 // --- snapshots ---
 
-Result<> SimulatedSnapshots::prepare() const {
+Result<> SimulatedSnapshots::initialize() const {
   std::erase_if(disk_.snapshots, [](const auto& entry) { return is_fetched(entry.first); });
   return {};
 }
@@ -208,14 +208,14 @@ Result<> SimulatedSnapshots::verify(const Path& file, const SnapshotReference& r
 }
 
 void SimulatedSnapshots::on_committed(const SnapshotReference& reference) {
-  const std::string before = std::exchange(latest_, file_path(reference).string());
+  const std::string before = std::exchange(latest_path_, file_path(reference).string());
   std::erase_if(disk_.snapshots, [&](const auto& entry) {
-    return !is_fetched(entry.first) && (reference.in_place || (entry.first != latest_ && entry.first != before));
+    return !is_fetched(entry.first) && (reference.in_place || (entry.first != latest_path_ && entry.first != before));
   });
 }
 
 Result<SnapshotReference> SimulatedSnapshots::write(StateMachine::Snapshot& snapshot) const {
-  SnapshotReference reference{.applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes()};
+  SnapshotReference reference{.last_applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes()};
   TRYV(snapshot.write(file_path(reference)));
   reference.sha256 = state_digest(disk_.snapshots.at(file_path(reference)));
   return reference;
@@ -238,7 +238,7 @@ Result<std::string> SimulatedStateMachine::apply(Index index, std::string_view c
   if (index <= state_.applied.index) throw_violation(disk_.node, "gets committed entries in the wrong order");
   state_ = {.applied = {.index = index, .crc = crc32(command)},
             .hash = state_.hash * 0x9e3779b97f4a7c15U + hash64(command) + index};
-  if (command.starts_with(kLongCommand)) {
+  if (command.starts_with(kSlowCommand)) {
     const std::uint64_t steps = kStepsPerElectionTimeout + hash64(command) % (2 * kStepsPerElectionTimeout);
     clock_.block(steps + world_.random(steps));
   }
@@ -247,7 +247,7 @@ Result<std::string> SimulatedStateMachine::apply(Index index, std::string_view c
 }
 
 Result<> SimulatedStateMachine::deliver(std::move_only_function<void()> callback) {
-  visible_ = std::max(visible_, state_.applied.index);
+  visible_index_ = std::max(visible_index_, state_.applied.index);
   callback();
   return {};
 }
@@ -266,7 +266,7 @@ Result<> SimulatedStateMachine::restore(const Path& file) {
   const auto found = disk_.snapshots.find(file);
   if (found == disk_.snapshots.end()) return fail(Code::not_found, fmt::format("there is no file {}", file.string()));
   disk_.synced_state = disk_.state = state_ = found->second;
-  visible_ = std::max(visible_, state_.applied.index);
+  visible_index_ = std::max(visible_index_, state_.applied.index);
   history_.record_restore(disk_.node, state_);
   return {};
 }

@@ -20,22 +20,22 @@ namespace cc::consensus::simulation {
 // What survives a crash.
 struct Disk {
   NodeId node;
-  MemberId member = 0;
+  MemberId member_id = 0;
   LogStorage::PersistentState log;
-  std::string reference;
+  std::string snapshot_reference;
   Index commit_index = 0;
-  bool trimmed = false;                    // the newest snapshot has removed entries
-  std::map<std::string, State> snapshots;  // by the name of the file
-  State state, synced_state;               // the machine's own file: a power failure leaves either
+  bool log_compacted = false;                    // the newest snapshot has removed entries
+  std::map<std::string, AppliedState> snapshots;  // by the name of the file
+  AppliedState state, synced_state;               // the machine's own file: a power failure leaves either
 
   struct Faults {
-    std::uint64_t slowdown = 1;      // of the random part of each write
+    std::uint64_t slowdown_factor = 1;      // of the random part of each write
     std::uint64_t sync_steps = 0;    // added to each write of the log
     std::uint64_t commit_steps = 0;  // of each transaction of the state machine
     bool fail_next_write = false;         // the next write of entries
     bool fail_all_writes = false;              // all writes of the log
   } faults;
-  std::uint64_t hangs_until = 0;  // no write of the log ends before this step
+  std::uint64_t hangs_until_step = 0;  // no write of the log ends before this step
 
   Index last_index() const { return log.first_index + log.entries.size() - 1; }
 };
@@ -44,39 +44,39 @@ struct Disk {
 class JobQueue {
  public:
   void add(std::uint64_t step, std::move_only_function<void()> job);
-  bool has_due_job(std::uint64_t step) const { return next_ <= step; }
+  bool has_due_job(std::uint64_t step) const { return next_due_step_ <= step; }
   void run_due(std::uint64_t step);
   bool empty() const { return jobs_.empty(); }
 
  private:
   std::multimap<std::uint64_t, std::move_only_function<void()>> jobs_;
-  std::uint64_t next_ = UINT64_MAX;
+  std::uint64_t next_due_step_ = UINT64_MAX;
 };
 
 // Behaves like FileLogStorage, and checks what LogStorage requires of its caller.
 class SimulatedLog final : public LogStorage {
  public:
-  // `self` points to this object while it exists.
-  SimulatedLog(World& world, MachineClock& clock, Disk& disk, SimulatedLog*& self)
-      : world_(world), clock_(clock), disk_(disk), self_(self = this) {}
-  ~SimulatedLog() override { self_ = nullptr; }
+  // `instance_slot` points to this object while it exists.
+  SimulatedLog(World& world, SimulatedClock& clock, Disk& disk, SimulatedLog*& instance_slot)
+      : world_(world), clock_(clock), disk_(disk), instance_slot_(instance_slot = this) {}
+  ~SimulatedLog() override { instance_slot_ = nullptr; }
 
-  MemberId member_id() const override { return disk_.member; }
+  MemberId member_id() const override { return disk_.member_id; }
   const Path& path() const override { return path_; }
   Result<bool> recover() override { return disk_.last_index() > 0; }
   Result<> bootstrap(const MemberList& members) override;
   Result<LoadResult> load() override;
   void close() override { closing_ = true; }
   Result<> save_vote(Term term, MemberId vote) override;
-  Result<Index> read_commit_index() const override { return world_.rules.keeps_commit_index ? disk_.commit_index : 0; }
+  Result<Index> read_commit_index() const override { return world_.durability.persists_commit_index ? disk_.commit_index : 0; }
   Result<> save_commit_index(Index index) override;
   void append(std::vector<Entry> entries) override;
-  void truncate(Index from) override;
+  void truncate(Index from_index) override;
   void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
   bool is_appending() const override { return writing_; }
   bool is_saving_snapshot() const override { return snapshot_.has_value(); }
-  void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> done) override;
-  Result<> probe() const override { return {}; }
+  void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) override;
+  Result<> probe_disk() const override { return {}; }
   void poll() override;
 
   // Any part of the writes in progress may reach the disk.
@@ -100,15 +100,15 @@ class SimulatedLog final : public LogStorage {
   void remove_entries();
 
   World& world_;
-  MachineClock& clock_;
+  SimulatedClock& clock_;
   Disk& disk_;
-  SimulatedLog*& self_;
+  SimulatedLog*& instance_slot_;
   const Path path_ = "raft";
   bool closing_ = false, closed_ = false, writing_ = false;
   std::optional<Index> truncate_from_;
   std::vector<Entry> entries_;
   std::optional<PendingSnapshot> snapshot_;
-  std::optional<std::pair<Term, MemberId>> unsynced_vote_;  // only if StorageRules::syncs_vote is broken
+  std::optional<std::pair<Term, MemberId>> unsynced_vote_;  // only if DurabilityOptions::syncs_vote is broken
 };
 
 // Has room for every snapshot, and tries again at once after a failure.
@@ -116,39 +116,39 @@ class SimulatedSnapshots final : public SnapshotStore {
  public:
   explicit SimulatedSnapshots(Disk& disk) : disk_(disk) {}
 
-  Result<> prepare() const override;
-  void on_loaded(const SnapshotReference& reference) override { latest_ = file_path(reference); }
-  Path file_path(const SnapshotReference& reference) const override { return std::to_string(reference.applied.index); }
+  Result<> initialize() const override;
+  void on_loaded(const SnapshotReference& reference) override { latest_path_ = file_path(reference); }
+  Path file_path(const SnapshotReference& reference) const override { return std::to_string(reference.last_applied.index); }
   Result<> verify(const Path& file, const SnapshotReference& reference) const override;
   Result<> check_free_space(std::uint64_t) const override { return {}; }
   void on_committed(const SnapshotReference& reference) override;
-  bool can_start(std::uint64_t) override { return true; }
+  bool can_start_snapshot(std::uint64_t) override { return true; }
   Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
   void on_failure(const Error& error) override;
   void reset_backoff() override {}
-  Path make_fetch_path() override { return "fetched " + std::to_string(++fetches_); }
+  Path make_fetch_path() override { return "fetched " + std::to_string(++fetch_count_); }
   Result<> commit_fetched(const Path& fetched, const SnapshotReference& reference) override;
   void remove_fetched(const Path& fetched) override { disk_.snapshots.erase(fetched); }
 
  private:
   Disk& disk_;
-  std::string latest_;
-  std::uint64_t fetches_ = 0;
+  std::string latest_path_;
+  std::uint64_t fetch_count_ = 0;
 };
 
 // A command that begins with this takes one to three election timeouts to apply, and up to twice as long on some nodes.
-inline constexpr std::string_view kLongCommand = "long";
+inline constexpr std::string_view kSlowCommand = "long";
 
 // Answers each command with result_of().
 class SimulatedStateMachine final : public StateMachine {
  public:
-  SimulatedStateMachine(World& world, MachineClock& clock, History& history, Disk& disk)
+  SimulatedStateMachine(World& world, SimulatedClock& clock, History& history, Disk& disk)
       : world_(world),
         clock_(clock),
         history_(history),
         disk_(disk),
         state_(disk.state),
-        visible_(disk.state.applied.index) {}
+        visible_index_(disk.state.applied.index) {}
 
   AppliedPosition last_applied() const override { return disk_.state.applied; }
   std::string cluster_id() const override { return {}; }
@@ -160,15 +160,15 @@ class SimulatedStateMachine final : public StateMachine {
   Result<std::unique_ptr<Snapshot>> begin_snapshot() override;
   Result<> restore(const Path& file) override;
 
-  Index visible_index() const { return visible_; }  // the last command that readers see
+  Index visible_index() const { return visible_index_; }  // the last command that readers see
 
  private:
   World& world_;
-  MachineClock& clock_;
+  SimulatedClock& clock_;
   History& history_;
   Disk& disk_;
-  State state_;  // with the open transaction
-  Index visible_;
+  AppliedState state_;  // with the open transaction
+  Index visible_index_;
 };
 
 }  // namespace cc::consensus::simulation

@@ -8,24 +8,24 @@
 
 namespace cc::consensus::simulation {
 
-void History::record_apply(const NodeId& node, std::string_view command, const State& after, std::uint64_t step) {
-  const Index index = after.applied.index;
-  const auto [known, is_first] = commands_.try_emplace(index, std::string(command), after.hash);
-  if (known->second.hash != after.hash || (is_first && index < latest_))
+void History::record_apply(const NodeId& node, std::string_view command, const AppliedState& new_state, std::uint64_t step) {
+  const Index index = new_state.applied.index;
+  const auto [known, is_first] = commands_.try_emplace(index, std::string(command), new_state.hash);
+  if (known->second.hash != new_state.hash || (is_first && index < latest_index_))
     throw_violation(node, fmt::format("has another state at index {} than the others", index));
   if (!is_first) return;
-  if (rejected_.contains(known->second.text)) throw_violation(node, fmt::format("applies {}, which was refused", command));
-  applied_.emplace(command);
-  latest_ = latest_by_step_[step] = index;
+  if (rejected_commands_.contains(known->second.text)) throw_violation(node, fmt::format("applies {}, which was refused", command));
+  applied_commands_.emplace(command);
+  latest_index_ = latest_index_by_step_[step] = index;
   ++counters.commands;
 }
 
 Index History::latest_index_at(std::uint64_t step) const {
-  const auto later = latest_by_step_.upper_bound(step);
-  return later == latest_by_step_.begin() ? 0 : std::prev(later)->second;
+  const auto later = latest_index_by_step_.upper_bound(step);
+  return later == latest_index_by_step_.begin() ? 0 : std::prev(later)->second;
 }
 
-void History::record_restore(const NodeId& node, const State& state) {
+void History::record_restore(const NodeId& node, const AppliedState& state) {
   const auto known = commands_.find(state.applied.index);
   if (known == commands_.end() || known->second.hash != state.hash)
     throw_violation(node, fmt::format("restores another state at index {} than the others had", state.applied.index));
@@ -41,15 +41,15 @@ void History::record_leader(const NodeId& node, Term term) {
 void History::record_members(const NodeId& node, Index index, const MemberList& members) {
   const auto [known, is_first] = members_.try_emplace(index, members);
   if (known->second != members) throw_violation(node, fmt::format("has other members at index {} than the others", index));
-  counters.changes += is_first && index > 1;
+  counters.membership_changes += is_first && index > 1;
 }
 
 Index History::record_response(const NodeId& node, const std::string& command, const Result<std::string>& response,
                         Index visible_index) {
   if (!response) {
     if (!is_definitely_not_applied(response.error())) return 0;
-    if (applied_.contains(command)) throw_violation(node, fmt::format("refuses {}, which was applied", command));
-    rejected_.insert(command);
+    if (applied_commands_.contains(command)) throw_violation(node, fmt::format("refuses {}, which was applied", command));
+    rejected_commands_.insert(command);
     return 0;
   }
   const Index index = std::stoull(*response);

@@ -11,7 +11,7 @@
 namespace cc::consensus::simulation {
 
 Node::Node(Cluster& cluster, int node_number)
-    : number(node_number), options(cluster.settings_), clock(cluster.world), cluster_(cluster) {
+    : number(node_number), options(cluster.base_options_), clock(cluster.world), cluster_(cluster) {
   options.node_id = NodeId::from_unchecked(fmt::format("n{}", number));  // names compare faster than numbers
   options.address = fmt::format("host{}:7848", number);
   lose_data_directory();
@@ -25,26 +25,26 @@ void Node::start() {
   ++incarnation_;
   needs_state_restore_ = false;
   has_watcher_ = world.chance(0.5);
-  watched_ = checked_members_ = 0;
+  watched_index_ = checked_members_index_ = 0;
   state_machine_.emplace(world, clock, cluster_.history, disk);
   snapshots_.emplace(disk);
   Replica::Disk& replica_disk = *this;
   // Small limits, so that entries are split into several messages, and the leader has to wait for answers.
-  const EngineOptions engine{.max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
+  const RaftEngineOptions engine{.max_message_bytes = 200, .max_inflight_messages = 16, .seed = 1 + world.random(UINT32_MAX)};
   replica_ = std::make_unique<Replica>(
       Replica::Dependencies{.clock = clock,
                     .disk = replica_disk,
-                    .wake = [this] { woken_ = true; },
+                    .wake = [this] { wakeup_pending_ = true; },
                     .first_request_id = world.random(UINT64_MAX - 1),
-                    .engine = engine},
+                    .engine_options = engine},
       options, *state_machine_,
       LogCallbacks{.on_leadership_changed =
                        [this](bool became_leader, Term term) {
                          if (became_leader) cluster_.history.record_leader(id(), term);
                        },
-                   .on_rejected = [this](const Error& error) { throw_violation(id(), "is told to stop: " + error.message); },
+                   .on_rejected_by_peers = [this](const Error& error) { throw_violation(id(), "is told to stop: " + error.message); },
                    .on_state_diverged = [this](Index) { throw_violation(id(), "is told that its state is wrong"); }});
-  const auto before = std::exchange(first_entry_, std::nullopt);
+  const auto before = std::exchange(first_index_before_crash_, std::nullopt);
   if (const Result<> opened = replica_->open(); !opened) {
     needs_state_restore_ = opened.error().is<errors::StateBehindLogStart>();
     if (!needs_state_restore_ && !disk.faults.fail_all_writes) throw_violation(id(), "does not start: " + opened.error().message);
@@ -52,12 +52,12 @@ void Node::start() {
   }
   set_local_info(replica_->node_info());
   Network& network = *this;
-  replica_->connect(network);
-  woken_ = true;
+  replica_->attach_network(network);
+  wakeup_pending_ = true;
   // A member that catches up may need these entries. A single node needs none, and RaftNode::continue_as_sole_voter()
   // drops them.
-  if (!before || !disk.trimmed || raft() == nullptr || raft()->members().items.size() == 1) return;
-  if (raft()->first_index() > *before && std::ranges::count(disk.log.entries, EntryKind::members, &Entry::kind) == 0)
+  if (!before || !disk.log_compacted || raft() == nullptr || raft()->members().items.size() == 1) return;
+  if (raft()->first_index() > *before && std::ranges::count(disk.log.entries, EntryKind::membership, &Entry::kind) == 0)
     throw_violation(id(), fmt::format("had entry {} for other members, and lost it by a restart", *before));
 }
 
@@ -67,28 +67,28 @@ std::unique_ptr<LogStorage> Node::open_log() {
 
 void Node::terminate_process() {
   if (log_ != nullptr) log_->crash();
-  fetches_ = {};
+  fetch_jobs_ = {};
   replica_.reset();
   peers_.clear();
-  hellos_.clear();
+  info_version_by_peer_.clear();
   cluster_.connections_changed_ = true;
 }
 
 void Node::crash() {
   if (!replica_) return;
   if (raft() != nullptr && raft()->snapshot_index() != 0 && raft()->snapshot_index() == disk.log.snapshot.index)
-    first_entry_ = raft()->first_index();
+    first_index_before_crash_ = raft()->first_index();
   // A snapshot in progress may reach the disk. A copy for a member can have the index of the snapshot before it.
-  const auto snapshot = [this] { return std::pair(disk.log.snapshot.index, disk.reference); };
+  const auto snapshot = [this] { return std::pair(disk.log.snapshot.index, disk.snapshot_reference); };
   const auto before = snapshot();
   terminate_process();
-  if (snapshot() != before) first_entry_.reset();
+  if (snapshot() != before) first_index_before_crash_.reset();
   // The last applied command would also tell the next process what is committed.
   World& world = cluster_.world;
-  if (world.chance(0.3) || !world.rules.keeps_commit_index) disk.state = disk.synced_state;
+  if (world.chance(0.3) || !world.durability.persists_commit_index) disk.state = disk.synced_state;
   const bool noticed = world.chance(0.5);  // otherwise its machine has failed, and closes no connections
   for (const auto& other : cluster_.nodes) {
-    if (other->hellos_.erase(number) == 0 || !noticed) continue;
+    if (other->info_version_by_peer_.erase(number) == 0 || !noticed) continue;
     other->replica_->on_disconnected(id());
     other->replica_->on_peer_exited(id());
   }
@@ -96,9 +96,9 @@ void Node::crash() {
 
 void Node::lose_data_directory() {
   crash();
-  disk = {.node = id(), .member = ++cluster_.last_member_};
+  disk = {.node = id(), .member_id = ++cluster_.last_member_id_};
   lost_state_ = {};
-  first_entry_.reset();
+  first_index_before_crash_.reset();
 }
 
 void Node::lose_state() {
@@ -115,18 +115,18 @@ void Node::restore_lost_state() {
 bool Node::step() {
   if (!replica_ || clock.is_blocked()) return false;
   const std::uint64_t now = cluster_.world.step;
-  if (fetches_.has_due_job(now) || (log_ != nullptr && log_->jobs.has_due_job(now))) {
-    woken_ = true;
-    fetches_.run_due(now);
+  if (fetch_jobs_.has_due_job(now) || (log_ != nullptr && log_->jobs.has_due_job(now))) {
+    wakeup_pending_ = true;
+    fetch_jobs_.run_due(now);
     if (log_ != nullptr) log_->jobs.run_due(now);
   }
-  if (!std::exchange(woken_, false) && clock.now() < next_poll_) return false;
+  if (!std::exchange(wakeup_pending_, false) && clock.now() < next_poll_at_) return false;
   const bool was_open = log_ != nullptr;
-  next_poll_ = replica_->poll();
-  cluster_.history.counters.reopened += !was_open && log_ != nullptr;
+  next_poll_at_ = replica_->poll();
+  cluster_.history.counters.reopens += !was_open && log_ != nullptr;
   check_invariants();
-  if (has_watcher_ && std::exchange(watched_, visible_index()) < visible_index())
-    replica_->propagated_index().when_reached(watched_, [this, index = watched_] { cluster_.record_client_observation(*this, index); });
+  if (has_watcher_ && std::exchange(watched_index_, visible_index()) < visible_index())
+    replica_->propagation_tracker().notify_when_reached(watched_index_, [this, index = watched_index_] { cluster_.record_client_observation(*this, index); });
   return true;
 }
 
@@ -137,9 +137,9 @@ void Node::check_invariants() {
   if (error && error->code != Code::unavailable && !needs_state_restore_)
     throw_violation(id(), "stopped with an error: " + error->message);
   if (raft() == nullptr) return;
-  if (const Index index = raft()->members_index(); std::exchange(checked_members_, index) != index) {
+  if (const Index index = raft()->members_index(); std::exchange(checked_members_index_, index) != index) {
     cluster_.history.record_members(id(), index, raft()->members());
-    cluster_.mark_disturbed();
+    cluster_.record_network_fault();
   }
   if (!raft()->is_state_missing() && std::max(disk.last_index(), disk.log.snapshot.index) < raft()->applied_index())
     throw_violation(id(), fmt::format("has applied entry {}, which is not on its disk", raft()->applied_index()));
@@ -158,7 +158,7 @@ Node::AckFlag Node::propose(const std::string& command, Log::Timeout timeout) {
   return acknowledged;
 }
 
-void Node::read() {
+void Node::start_read() {
   if (!replica_) return;
   replica_->read_barrier(kRequestTimeout, [this, start_index = cluster_.history.latest_index()](const Result<>& done) {
     if (done) cluster_.history.record_read(id(), start_index, visible_index());
@@ -172,16 +172,16 @@ void Node::set_peers(std::vector<Peer> peers) {
   cluster_.connections_changed_ = true;
 }
 
-void Node::set_local_info(NodeInfo self) {
-  info_ = std::move(self);
+void Node::set_local_info(NodeInfo info) {
+  info_ = std::move(info);
   ++info_version_;
   cluster_.connections_changed_ = true;
 }
 
 // The other node connects again at once.
-void Node::reject(NodeId node, Error error) {
+void Node::reject_peer(NodeId node, Error error) {
   Node& other = cluster_.node(node);
-  if (other.hellos_.erase(number) == 0) return;
+  if (other.info_version_by_peer_.erase(number) == 0) return;
   other.replica_->on_rejected({id(), options.address}, error);
   other.replica_->on_disconnected(id());
   cluster_.connections_changed_ = true;
@@ -199,13 +199,13 @@ void Node::fetch_file(const Peer& from, std::string name, Path destination, std:
   World& world = cluster_.world;
   auto finish = [this, &world, &source = cluster_.node(from.id), name, destination, callback = std::move(callback)]() mutable {
     const auto file = source.disk.snapshots.find(name);
-    if (!hellos_.contains(source.number) || file == source.disk.snapshots.end() || world.chance(cluster_.faults.loss_probability))
+    if (!info_version_by_peer_.contains(source.number) || file == source.disk.snapshots.end() || world.chance(cluster_.faults.loss_probability))
       return callback(fail(Code::unavailable, "the transfer failed"));
-    State& copy = disk.snapshots[destination] = file->second;
+    AppliedState& copy = disk.snapshots[destination] = file->second;
     if (world.chance(0.02)) ++copy.hash;  // damaged
     callback({});
   };
-  fetches_.add(clock.step() + 1 + world.random(10 * cluster_.faults.max_delay_steps), std::move(finish));
+  fetch_jobs_.add(clock.step() + 1 + world.random(10 * cluster_.faults.max_delay_steps), std::move(finish));
 }
 
 }  // namespace cc::consensus::simulation

@@ -14,7 +14,7 @@
 
 namespace cc::consensus::simulation {
 
-inline constexpr Log::Timeout kRequestTimeout = 5 * kStepsPerElectionTimeout * kStep;
+inline constexpr Log::Timeout kRequestTimeout = 5 * kStepsPerElectionTimeout * kStepDuration;
 
 class Cluster;
 
@@ -32,7 +32,7 @@ class Node final : Network, Replica::Disk {
   // Requests of clients; History checks the answers. They have no effect unless it runs.
   using AckFlag = std::shared_ptr<const bool>;  // becomes true with the answer
   AckFlag propose(const std::string& command, Log::Timeout timeout = kRequestTimeout);
-  void read();
+  void start_read();
 
   const NodeId& id() const { return options.node_id; }
   Replica* replica() const { return replica_.get(); }                             // null: it does not run
@@ -44,7 +44,7 @@ class Node final : Network, Replica::Disk {
   const int number;
   Options options;
   simulation::Disk disk;
-  MachineClock clock;
+  SimulatedClock clock;
   bool retired = false;  // it stays down
 
  private:
@@ -52,15 +52,15 @@ class Node final : Network, Replica::Disk {
 
   // Network
   void set_peers(std::vector<Peer> peers) override;
-  void set_local_info(NodeInfo self) override;
-  void reject(NodeId node, Error error) override;
+  void set_local_info(NodeInfo info) override;
+  void reject_peer(NodeId node, Error error) override;
   void send(NodeId to, std::string message) override;
   void fetch_file(const Peer& from, std::string name, Path destination, std::move_only_function<void(Result<>)> callback) override;
   Result<> reload_tls() override { return {}; }
   std::optional<Timestamp> certificate_expiry() const override { return std::nullopt; }
 
   // Replica::Disk
-  MemberId member_id() const override { return disk.member; }
+  MemberId member_id() const override { return disk.member_id; }
   std::unique_ptr<LogStorage> open_log() override;
   SnapshotStore& snapshots() override { return *snapshots_; }
   Result<std::uint64_t> free_bytes() const override { return UINT64_MAX; }
@@ -73,8 +73,8 @@ class Node final : Network, Replica::Disk {
 
   Cluster& cluster_;
   std::uint64_t incarnation_ = 0;
-  State lost_state_;
-  std::optional<Index> first_entry_;  // that it could send to others before the last crash
+  AppliedState lost_state_;
+  std::optional<Index> first_index_before_crash_;  // that it could send to others before the last crash
   bool needs_state_restore_ = false;
 
   // Of the process.
@@ -82,15 +82,15 @@ class Node final : Network, Replica::Disk {
   std::optional<SimulatedSnapshots> snapshots_;
   SimulatedLog* log_ = nullptr;  // the replica owns it
   std::unique_ptr<Replica> replica_;
-  JobQueue fetches_;
-  bool woken_ = false;
-  SteadyTime next_poll_{};
+  JobQueue fetch_jobs_;
+  bool wakeup_pending_ = false;
+  SteadyTime next_poll_at_{};
   std::vector<Peer> peers_;
   NodeInfo info_;
   std::uint64_t info_version_ = 0;        // increases with each change of info_
-  std::map<int, std::uint64_t> hellos_;  // the nodes that reach this one, and the info_version_ that it has from them
+  std::map<int, std::uint64_t> info_version_by_peer_;  // the nodes that reach this one, and the info_version_ that it has from them
   bool has_watcher_ = false;             // a client that is told of each change
-  Index watched_ = 0, checked_members_ = 0;
+  Index watched_index_ = 0, checked_members_index_ = 0;
 };
 
 }  // namespace cc::consensus::simulation

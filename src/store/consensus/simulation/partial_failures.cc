@@ -14,16 +14,16 @@ constexpr std::uint64_t kSlowSync = kStepsPerElectionTimeout / 2;
 // One fault. It begins when the object is made.
 class FaultTrial {
  public:
-  FaultTrial(Cluster& cluster, const std::function<void()>& workload)
+  FaultTrial(Cluster& cluster, const std::function<void()>& run_workload)
       : cluster_(cluster),
         world_(cluster.world),
-        workload_(workload),
+        workload_(run_workload),
         leader_(*cluster.leader()),
         follower_(random_node_except(leader_)),
         elections_(cluster.history.counters.elections) {}
 
   void test_hung_leader_disk() {
-    leader_.disk.hangs_until = world_.step + 12 * kStepsPerElectionTimeout;
+    leader_.disk.hangs_until_step = world_.step + 12 * kStepsPerElectionTimeout;
     if (!commits_within(3 * kStepsPerElectionTimeout, follower_))
       throw_violation(leader_.id(), "leads with a disk that hangs, and no change succeeds");
     run_workload(8 * kStepsPerElectionTimeout);
@@ -52,7 +52,7 @@ class FaultTrial {
     cluster_.run(kStepsPerElectionTimeout);
     cluster_.leader()->crash();
     if (!run_until(10 * kStepsPerElectionTimeout, [this] { return cluster_.leader() != nullptr; }))
-      throw Violation{"no leader is elected beside a slow node"};
+      throw InvariantViolation{"no leader is elected beside a slow node"};
     if (leader_.is_leader()) throw_violation(leader_.id(), "is elected although it is slow");
   }
 
@@ -71,7 +71,7 @@ class FaultTrial {
   }
 
   void test_hung_follower_disk() {
-    follower_.disk.hangs_until = world_.step + 14 * kStepsPerElectionTimeout;
+    follower_.disk.hangs_until_step = world_.step + 14 * kStepsPerElectionTimeout;
     run_workload(8 * kStepsPerElectionTimeout);
     expect_fast_commits_without(follower_);
     expect_left_behind(follower_);
@@ -93,20 +93,20 @@ class FaultTrial {
     for (const auto& node : cluster_.nodes)
       node->disk.faults.sync_steps = steps / 2 + world_.random(steps / 2);
     run_workload(15 * kStepsPerElectionTimeout);
-    if (!commits_within(55 * kStepsPerElectionTimeout, leader_)) throw Violation{"no change succeeds on slow disks"};
+    if (!commits_within(55 * kStepsPerElectionTimeout, leader_)) throw InvariantViolation{"no change succeeds on slow disks"};
     expect_no_election("all disks are slow");
   }
 
   void test_large_command_on_slow_links() {
     cluster_.faults.bytes_per_step = kSlowLinkBytesPerStep;
     if (world_.chance(0.5)) {  // the followers learn that the first is committed only after the others have arrived
-      leader_.propose(fmt::format("{} {}", kLongCommand, world_.step));
+      leader_.propose(fmt::format("{} {}", kSlowCommand, world_.step));
       cluster_.run(1);
       for (std::uint64_t more = 1; more <= 5; ++more)
-        leader_.propose(make_large_command(world_.step + more), 60 * kStepsPerElectionTimeout * kStep);
+        leader_.propose(make_large_command(world_.step + more), 60 * kStepsPerElectionTimeout * kStepDuration);
     }
     if (!commits_within(60 * kStepsPerElectionTimeout, cluster_.random_node(), make_large_command(world_.step)))
-      throw Violation{"a large change does not cross thin links"};
+      throw InvariantViolation{"a large change does not cross thin links"};
     cluster_.run(5 * kStepsPerElectionTimeout);
     expect_no_election("a large change crosses thin links");
   }
@@ -115,8 +115,8 @@ class FaultTrial {
   // (decision 0063). Reordering would cause that, but an open connection does not reorder.
   void test_long_apply() {
     cluster_.preserve_order = true;
-    if (!commits_within(15 * kStepsPerElectionTimeout, cluster_.random_node(), fmt::format("{} {}", kLongCommand, world_.step)))
-      throw Violation{"a change that takes long to apply does not succeed"};
+    if (!commits_within(15 * kStepsPerElectionTimeout, cluster_.random_node(), fmt::format("{} {}", kSlowCommand, world_.step)))
+      throw InvariantViolation{"a change that takes long to apply does not succeed"};
     cluster_.run(8 * kStepsPerElectionTimeout);
     expect_no_election("a change takes long to apply");
     cluster_.preserve_order = false;
@@ -136,7 +136,7 @@ class FaultTrial {
 
   bool commits_within(std::uint64_t steps, Node& node, std::string command = {}) {
     if (command.empty()) command = fmt::format("command of step {}", world_.step);
-    const Node::AckFlag acknowledged = node.propose(command, 60 * kStepsPerElectionTimeout * kStep);
+    const Node::AckFlag acknowledged = node.propose(command, 60 * kStepsPerElectionTimeout * kStepDuration);
     return run_until(steps, [&] { return *acknowledged; });
   }
 
@@ -159,7 +159,7 @@ class FaultTrial {
 
   void expect_no_election(std::string_view fault) const {
     if (cluster_.history.counters.elections != elections_ || !leader_.is_leader())
-      throw Violation{fmt::format("there is an election because {}", fault)};
+      throw InvariantViolation{fmt::format("there is an election because {}", fault)};
   }
 
   Cluster& cluster_;
@@ -176,7 +176,7 @@ std::string make_large_command(std::uint64_t number) {
   return fmt::format("large command {:.<{}}", number, 3 * kStepsPerElectionTimeout * kSlowLinkBytesPerStep);
 }
 
-void run_partial_failures(Cluster& cluster, const std::function<void()>& workload, const std::function<void()>& recover) {
+void run_partial_failures(Cluster& cluster, const std::function<void()>& run_workload, const std::function<void()>& clear_faults) {
   std::array faults{&FaultTrial::test_hung_leader_disk,        &FaultTrial::test_slow_leader_disk,
                     &FaultTrial::test_slow_leader_apply,           &FaultTrial::test_hung_follower_disk,
                     &FaultTrial::test_failed_follower_disk,        &FaultTrial::test_all_disks_slow,
@@ -184,15 +184,15 @@ void run_partial_failures(Cluster& cluster, const std::function<void()>& workloa
                     &FaultTrial::test_slow_follower_in_quorum,         &FaultTrial::test_lagging_leader};
   for (std::size_t tried = 0; tried < faults.size(); ++tried) {
     std::swap(faults[tried], faults[tried + cluster.world.random(faults.size() - 1 - tried)]);
-    recover();
+    clear_faults();
     // The nodes forget the times of the fault before.
     for (const std::uint64_t end = cluster.world.step + 5 * kStepsPerElectionTimeout; cluster.world.step < end;)
-      workload();
+      run_workload();
     cluster.run(kStepsPerElectionTimeout);
-    recover();
-    (FaultTrial(cluster, workload).*faults[tried])();
+    clear_faults();
+    (FaultTrial(cluster, run_workload).*faults[tried])();
   }
-  recover();
+  clear_faults();
 }
 
 }  // namespace cc::consensus::simulation

@@ -22,12 +22,12 @@ constexpr std::uint64_t kStepsUntilOperatorActs = 10 * kStepsPerElectionTimeout;
 Options random_settings(const Scenario& scenario, World& world) {
   Options settings;
   settings.directory = "/nonexistent";
-  settings.join = true;
+  settings.join_existing = true;
   settings.secret = "not used";
   if (world.chance(0.5)) settings.tls_certificate_file = "not used";  // only voters are trusted
-  settings.election_timeout = kStepsPerElectionTimeout * kStep;
-  settings.heartbeat_interval = 4 * kStepsPerTick * kStep;
-  if (scenario.state_loss || world.chance(0.5)) settings.snapshot_after_bytes = 500 + world.random(2000);
+  settings.election_timeout = kStepsPerElectionTimeout * kStepDuration;
+  settings.heartbeat_interval = 4 * kStepsPerTick * kStepDuration;
+  if (scenario.state_loss || world.chance(0.5)) settings.snapshot_threshold_bytes = 500 + world.random(2000);
   if (scenario.state_loss || world.chance(0.5)) settings.max_snapshot_copy_bytes = 0;
   settings.trailing_entries = static_cast<unsigned>(world.random(10));
   return settings;
@@ -78,7 +78,7 @@ void FaultSchedule::run_workload() {
   for (std::uint64_t n = 1 + world_.random(14); n > 0; --n) {
     propose(cluster_.random_node());
     Node& node = cluster_.random_node();
-    if (world_.chance(0.3)) node.read();
+    if (world_.chance(0.3)) node.start_read();
     // It assumes wrongly that the leader has ended.
     if (world_.chance(0.02) && node.raft() != nullptr && !scenario_.partial_failures)
       node.replica()->on_peer_exited(node.raft()->leader());
@@ -97,15 +97,15 @@ void FaultSchedule::inject_fault() {
       node.start();
       break;
     case 2:
-      cluster_.unblock_all();
+      cluster_.unblock_all_links();
       break;
     case 3:  // a node is cut off
       for (const auto& other : cluster_.nodes)
-        cluster_.block(node, *other);
+        cluster_.block_link(node, *other);
       [[fallthrough]];
     case 4:  // a node can send, but not receive
       for (const auto& other : cluster_.nodes)
-        cluster_.block(*other, node);
+        cluster_.block_link(*other, node);
       break;
     case 5:  // the network is slow or loses messages
       cluster_.faults.loss_probability = world_.chance(0.5) ? 0 : 0.3;
@@ -114,7 +114,7 @@ void FaultSchedule::inject_fault() {
       break;
     case 6:  // disks are slow, all or one; a write fails
       world_.max_write_steps = world_.chance(0.5) ? 5 : 150;
-      node.disk.faults.slowdown = world_.chance(0.5) ? 1 : 20;
+      node.disk.faults.slowdown_factor = world_.chance(0.5) ? 1 : 20;
       node.disk.faults.fail_next_write = world_.chance(0.3);
       break;
     case 7:
@@ -122,7 +122,7 @@ void FaultSchedule::inject_fault() {
       if (world_.chance(0.3)) inject_partial_failure(node);
       break;
     case 8:
-      scenario_.late_transfers ? transfer_leadership_late(node) : transfer_leadership(node);
+      scenario_.delayed_leadership_transfers ? transfer_leadership_late(node) : transfer_leadership(node);
       break;
     case 9:  // power failure
       if (!world_.chance(0.3)) break;
@@ -130,7 +130,7 @@ void FaultSchedule::inject_fault() {
         other->crash();
       break;
     case 10:  // one direction between two nodes
-      cluster_.block(cluster_.random_node(), node);
+      cluster_.block_link(cluster_.random_node(), node);
       break;
     case 11:
       crash_repeatedly(node);
@@ -156,7 +156,7 @@ void FaultSchedule::inject_fault() {
 void FaultSchedule::inject_partial_failure(Node& node) {
   switch (world_.random(5)) {
     case 0:
-      node.disk.hangs_until = world_.step + world_.random(10 * kStepsPerElectionTimeout);
+      node.disk.hangs_until_step = world_.step + world_.random(10 * kStepsPerElectionTimeout);
       break;
     case 1:
       node.disk.faults.sync_steps = world_.random(kStepsPerElectionTimeout);
@@ -168,7 +168,7 @@ void FaultSchedule::inject_partial_failure(Node& node) {
       node.disk.faults.fail_all_writes = true;
       break;
     case 4:
-      node.propose(fmt::format("{} command {}", kLongCommand, ++commands_));
+      node.propose(fmt::format("{} command {}", kSlowCommand, ++commands_));
       break;
     default:
       node.propose(make_large_command(++commands_));
@@ -181,7 +181,7 @@ void FaultSchedule::crash_repeatedly(Node& node) {
     node.crash();
     node.start();
     propose(node);
-    node.read();
+    node.start_read();
     cluster_.run(1 + world_.random(30));
   }
 }
@@ -192,11 +192,11 @@ void FaultSchedule::transfer_leadership(const Node& to) {
   if (leader == nullptr) return;
   Node& target = world_.chance(0.5) ? *leader : cluster_.random_node();
   if (target.replica() == nullptr) return;
-  target.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node = to.id()}, kRequestTimeout, [](auto) {});
+  target.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node_id = to.id()}, kRequestTimeout, [](auto) {});
   const double hold_probability = std::exchange(cluster_.hold_probability, world_.chance(0.5) ? 1 : cluster_.hold_probability);
   cluster_.run(1);
   cluster_.hold_probability = hold_probability;
-  ++cluster_.history.counters.transfers;
+  ++cluster_.history.counters.leadership_transfers;
 }
 
 // The node is down until the leader has given up the transfer and truncated its log. Then its disk is so slow that
@@ -205,7 +205,7 @@ void FaultSchedule::transfer_leadership_late(Node& to) {
   recover();
   Node& leader = *cluster_.leader();
   if (&leader == &to) return;
-  leader.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node = to.id()}, kRequestTimeout, [](auto) {});
+  leader.replica()->change_membership({.kind = MembershipChange::Kind::transfer_leadership, .node_id = to.id()}, kRequestTimeout, [](auto) {});
   const double hold_probability = std::exchange(cluster_.hold_probability, 1);
   cluster_.run(1);
   cluster_.hold_probability = hold_probability;
@@ -215,10 +215,10 @@ void FaultSchedule::transfer_leadership_late(Node& to) {
   run_workload();
   leader.replica()->request_snapshot();
   run_workload();
-  to.disk.faults.slowdown = 60;
+  to.disk.faults.slowdown_factor = 60;
   to.start();
   cluster_.run(6 * kStepsPerElectionTimeout);
-  ++cluster_.history.counters.transfers;
+  ++cluster_.history.counters.leadership_transfers;
 }
 
 // --- lost states ---
@@ -253,8 +253,8 @@ bool FaultSchedule::needs_operator(const RaftNode& leader) const {
   Index first = leader.first_index();
   std::optional<Index> latest_state;
   for (const Member& member : leader.members().items) {
-    const RaftNode* const raft = cluster_.node(member.node).raft();
-    if (raft == nullptr || member.membership != Membership::voter) continue;
+    const RaftNode* const raft = cluster_.node(member.node_id).raft();
+    if (raft == nullptr || member.type != MemberType::voter) continue;
     if (raft->last_index() == leader.last_index()) first = std::min(first, raft->first_index());
     if (!raft->is_state_missing()) latest_state = std::max(latest_state.value_or(0), raft->commit_index());
   }
@@ -274,11 +274,11 @@ void FaultSchedule::restore_lost_states() {
 // No change is in progress, and the disk of each member shows that the last one is committed.
 bool FaultSchedule::is_membership_stable(const RaftNode& leader) const {
   if (leader.has_pending_membership_change() || world_.step < change_deadline_) return false;
-  if (leader.members().find_node(leader.leader()) == nullptr) return false;  // only with a broken rule
+  if (leader.members().find_by_node_id(leader.leader()) == nullptr) return false;  // only with a broken rule
   const Index index = leader.members_index();
   return std::ranges::all_of(leader.members().items, [&](const Member& member) {
-    const Disk& disk = cluster_.node(member.node).disk;
-    if (disk.member != member.id || member.membership == Membership::joining) return false;
+    const Disk& disk = cluster_.node(member.node_id).disk;
+    if (disk.member_id != member.id || member.type == MemberType::joining) return false;
     if (index > 1 && std::max(disk.commit_index, disk.log.snapshot.index) < index) return false;
     Index entry_index = disk.log.first_index;
     return std::ranges::none_of(disk.log.entries,
@@ -288,7 +288,7 @@ bool FaultSchedule::is_membership_stable(const RaftNode& leader) const {
 
 void FaultSchedule::retire_former_members(const RaftNode& leader) {
   for (const auto& node : cluster_.nodes) {
-    if (leader.members().find_node(node->id()) != nullptr) continue;
+    if (leader.members().find_by_node_id(node->id()) != nullptr) continue;
     node->crash();
     node->retired = true;
   }
@@ -296,7 +296,7 @@ void FaultSchedule::retire_former_members(const RaftNode& leader) {
 
 bool FaultSchedule::is_replacing_member(const RaftNode& leader) const {
   return std::ranges::any_of(leader.members().items, [&](const Member& member) {
-    return !is_placeholder_id(member.id) && cluster_.node(member.node).disk.member != member.id;
+    return !is_placeholder_member_id(member.id) && cluster_.node(member.node_id).disk.member_id != member.id;
   });
 }
 
@@ -317,21 +317,21 @@ void FaultSchedule::change_members() {
   if (is_membership_stable(*leader->raft()) && world_.chance(0.5)) retire_former_members(*leader->raft());
   const MemberList& members = leader->raft()->members();
   const Member& member = members.items[world_.random(members.items.size() - 1)];
-  MembershipChange change{.kind = MembershipChange::Kind::remove, .node = member.node};
+  MembershipChange change{.kind = MembershipChange::Kind::remove, .node_id = member.node_id};
   if (members.items.size() <= 1 + world_.random(5)) {
     const Node& added = cluster_.add_node();
-    const bool is_voter = !scenario_.only_observers && world_.chance(0.8);
+    const bool is_voter = !scenario_.join_as_observers && world_.chance(0.8);
     change = {.kind = is_voter ? MembershipChange::Kind::add_voter : MembershipChange::Kind::add_observer,
-              .node = added.id(),
+              .node_id = added.id(),
               .address = added.options.address};
-  } else if (member.membership != Membership::observer) {
+  } else if (member.type != MemberType::observer) {
     if (world_.chance(0.5)) change.kind = MembershipChange::Kind::demote;
-  } else if (!scenario_.only_observers && world_.chance(0.7)) {
+  } else if (!scenario_.join_as_observers && world_.chance(0.7)) {
     change.kind = MembershipChange::Kind::promote;
   }
   Node& target = world_.chance(0.7) ? *leader : cluster_.random_node();
   if (target.replica() == nullptr) return;
-  change_deadline_ = std::max(target.clock.step(), leader->clock.step()) + 2 * (kRequestTimeout / kStep);
+  change_deadline_ = std::max(target.clock.step(), leader->clock.step()) + 2 * (kRequestTimeout / kStepDuration);
   target.replica()->change_membership(std::move(change), kRequestTimeout,
                           [this, forwarded = &target != leader](const Result<>& done) {
                             if (done || !forwarded) change_deadline_ = {};
@@ -346,7 +346,7 @@ void FaultSchedule::start_all() {
 }
 
 void FaultSchedule::stop_minority() {
-  for (std::uint64_t down = 0; down < (scenario_.nodes - 1) / 2; ++down) {
+  for (std::uint64_t down = 0; down < (scenario_.node_count - 1) / 2; ++down) {
     Node& node = cluster_.random_node();
     node.crash();
     node.retired = true;
@@ -360,11 +360,11 @@ bool FaultSchedule::has_recovered(Index committed_before) const {
   if (leader == nullptr || leader->visible_index() < committed_before + 5) return false;
   if (leader->raft()->has_pending_membership_change()) return false;
   return std::ranges::all_of(leader->raft()->members().items, [&](const Member& member) {
-    const Node& node = cluster_.node(member.node);
+    const Node& node = cluster_.node(member.node_id);
     if (node.retired) return true;
-    return node.raft() != nullptr && !node.raft()->is_state_missing() && member.id == node.disk.member &&
-           member.membership != Membership::joining && node.visible_index() + 5 >= leader->visible_index() &&
-           !node.clock.is_blocked() && node.disk.hangs_until < world_.step && !node.replica()->is_stale();
+    return node.raft() != nullptr && !node.raft()->is_state_missing() && member.id == node.disk.member_id &&
+           member.type != MemberType::joining && node.visible_index() + 5 >= leader->visible_index() &&
+           !node.clock.is_blocked() && node.disk.hangs_until_step < world_.step && !node.replica()->is_stale();
   });
 }
 
@@ -376,9 +376,9 @@ void FaultSchedule::recover() {
   const Index committed = cluster_.history.latest_index();
   const std::uint64_t start_step = world_.step, elections = cluster_.history.counters.elections;
   for (std::uint64_t last_without_error = start_step; !has_recovered(committed); cluster_.run(20)) {
-    if (world_.step - start_step > kRecoverySteps) throw Violation{"no recovery after the faults ended"};
+    if (world_.step - start_step > kRecoverySteps) throw InvariantViolation{"no recovery after the faults ended"};
     if (cluster_.history.counters.elections - elections > kRecoveryElections)
-      throw Violation{"leadership moves from node to node after the faults ended"};
+      throw InvariantViolation{"leadership moves from node to node after the faults ended"};
     Node* const leader = cluster_.leader();
     if (leader != nullptr && leader->raft()->can_accept_proposals()) propose(*leader);
     const bool cannot_start =
@@ -403,15 +403,15 @@ std::string FaultSchedule::describe() const {
                                    : "",
         raft->error(), raft->members_index());
     for (const Member& member : raft->members().items) {
-      const bool same_directory = cluster_.node(member.node).disk.member == member.id;
-      out += fmt::format(" {} ({}{})", member.node, to_string(member.membership), same_directory ? "" : ", other folder");
+      const bool same_directory = cluster_.node(member.node_id).disk.member_id == member.id;
+      out += fmt::format(" {} ({}{})", member.node_id, to_string(member.type), same_directory ? "" : ", other folder");
     }
   }
   return out;
 }
 
 void FaultSchedule::run() {
-  cluster_.bootstrap(scenario_.nodes);
+  cluster_.bootstrap(scenario_.node_count);
   cluster_.run(3 * kStepsPerElectionTimeout);
   if (scenario_.partial_failures) {
     cluster_.hold_probability = 0;
@@ -435,20 +435,20 @@ void FaultSchedule::run() {
 
 }  // namespace
 
-std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed, const StorageRules& rules,
-                                    Counters& counters) {
+std::optional<std::string> simulate(const Scenario& scenario, std::uint64_t seed, const DurabilityOptions& durability,
+                                    EventCounts& counters) {
   // Different scenarios do not repeat each other's faults.
   World world(
-      hash64(fmt::format("{} {} {} {} {} {} {}", seed, scenario.nodes, scenario.minority_down, scenario.membership_changes,
-                         scenario.directory_loss, scenario.only_observers, scenario.state_loss)),
-      rules);
+      hash64(fmt::format("{} {} {} {} {} {} {}", seed, scenario.node_count, scenario.minority_down, scenario.membership_changes,
+                         scenario.directory_loss, scenario.join_as_observers, scenario.state_loss)),
+      durability);
   History history(counters);
   Cluster cluster(world, history, random_settings(scenario, world));
   FaultSchedule schedule(scenario, cluster);
   try {
     schedule.run();
-  } catch (const Violation& found) {
-    return found.text + schedule.describe();
+  } catch (const InvariantViolation& found) {
+    return found.message + schedule.describe();
   }
   return std::nullopt;
 }

@@ -45,7 +45,7 @@ void run(const Scenario& scenario) {
   set_log_level(std::getenv("CC_LOG") ? LogLevel::info : LogLevel::off);
   const std::uint64_t first = from_environment("CC_SEED", std::random_device()());
   const std::uint64_t seeds = from_environment("CC_SEEDS", std::getenv("CC_SEED") ? 1 : CC_CLUSTERS);
-  Counters sum;
+  EventCounts sum;
   std::uint64_t failed = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     if ((seed - first) % 100 == 0) std::cout << "from seed " << seed << std::endl;
@@ -55,58 +55,58 @@ void run(const Scenario& scenario) {
   }
   std::cout << seeds << " clusters, " << failed << " failed; " << sum.commands << " commands, " << sum.responses
             << " acknowledged, " << sum.reads << " reads, " << sum.elections << " elections, " << sum.snapshots
-            << " snapshots restored, " << sum.changes << " membership changes, " << sum.lost_directories
-            << " folders lost, " << sum.lost_states << " states lost, " << sum.transfers << " transfers, "
-            << sum.reopened << " logs reopened, " << sum.lagging_steps << " steps with a node behind its site" << std::endl;
+            << " snapshots restored, " << sum.membership_changes << " membership changes, " << sum.lost_directories
+            << " folders lost, " << sum.lost_states << " states lost, " << sum.leadership_transfers << " transfers, "
+            << sum.reopens << " logs reopened, " << sum.lagging_steps << " steps with a node behind its site" << std::endl;
 }
 
 TEST(Simulation, ThreeNodesAgree) {
-  run({.nodes = 3});
+  run({.node_count = 3});
 }
 TEST(Simulation, FiveNodesAgree) {
-  run({.nodes = 5});
+  run({.node_count = 5});
 }
 TEST(Simulation, ThreeNodesWorkWhileOneIsDown) {
-  run({.nodes = 3, .minority_down = true});
+  run({.node_count = 3, .minority_down = true});
 }
 TEST(Simulation, FiveNodesWorkWhileTwoAreDown) {
-  run({.nodes = 5, .minority_down = true});
+  run({.node_count = 5, .minority_down = true});
 }
 TEST(Simulation, ThreeNodesIgnoreLateTransfers) {
-  run({.nodes = 3, .late_transfers = true});
+  run({.node_count = 3, .delayed_leadership_transfers = true});
 }
 TEST(Simulation, ThreeNodesFailHalf) {
-  run({.nodes = 3, .partial_failures = true});
+  run({.node_count = 3, .partial_failures = true});
 }
 TEST(Simulation, FiveNodesFailHalf) {
-  run({.nodes = 5, .partial_failures = true});
+  run({.node_count = 5, .partial_failures = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroup) {
-  run({.nodes = 1, .membership_changes = true});
+  run({.node_count = 1, .membership_changes = true});
 }
 TEST(Simulation, ThreeNodesChangeMembers) {
-  run({.nodes = 3, .membership_changes = true});
+  run({.node_count = 3, .membership_changes = true});
 }
 TEST(Simulation, FiveNodesChangeMembers) {
-  run({.nodes = 5, .membership_changes = true});
+  run({.node_count = 5, .membership_changes = true});
 }
 TEST(Simulation, OneNodeGrowsToAGroupThatLosesFolders) {
-  run({.nodes = 1, .membership_changes = true, .directory_loss = true});
+  run({.node_count = 1, .membership_changes = true, .directory_loss = true});
 }
 TEST(Simulation, ThreeNodesLoseFolders) {
-  run({.nodes = 3, .membership_changes = true, .directory_loss = true});
+  run({.node_count = 3, .membership_changes = true, .directory_loss = true});
 }
 TEST(Simulation, FiveNodesLoseFolders) {
-  run({.nodes = 5, .membership_changes = true, .directory_loss = true});
+  run({.node_count = 5, .membership_changes = true, .directory_loss = true});
 }
 TEST(Simulation, OneVoterServesObservers) {
-  run({.nodes = 1, .membership_changes = true, .only_observers = true});
+  run({.node_count = 1, .membership_changes = true, .join_as_observers = true});
 }
 TEST(Simulation, TwoOfThreeNodesLoseTheirState) {
-  run({.nodes = 3, .state_loss = true});
+  run({.node_count = 3, .state_loss = true});
 }
 TEST(Simulation, FourOfFiveNodesLoseTheirState) {
-  run({.nodes = 5, .state_loss = true});
+  run({.node_count = 5, .state_loss = true});
 }
 
 // Three nodes without faults, which have elected a leader.
@@ -122,14 +122,14 @@ struct CalmCluster {
   const Options settings = [] {
     Options options;
     options.directory = "/nonexistent";
-    options.join = true;
+    options.join_existing = true;
     options.secret = "not used";
-    options.election_timeout = kStepsPerElectionTimeout * kStep;
-    options.heartbeat_interval = 2 * kStepsPerTick * kStep;
+    options.election_timeout = kStepsPerElectionTimeout * kStepDuration;
+    options.heartbeat_interval = 2 * kStepsPerTick * kStepDuration;
     return options;
   }();
   World world{1, {}};
-  Counters counters;
+  EventCounts counters;
   History history{counters};
   Cluster cluster{world, history, settings};
 };
@@ -159,17 +159,17 @@ bool takes_offered_leases(bool is_removed) {
   Node& leader = *cluster.leader();
   Node& follower = calm.follower();
   if (is_removed) {
-    leader.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node = follower.id()}, kRequestTimeout,
+    leader.replica()->change_membership({.kind = MembershipChange::Kind::remove, .node_id = follower.id()}, kRequestTimeout,
                              [](const Result<>&) {});
     for (std::uint64_t step = 0; step < kStepsPerElectionTimeout && follower.raft()->members().items.size() == 3; ++step)
       cluster.run(1);
     EXPECT_EQ(follower.raft()->members().items.size(), 2U);
   }
   leader.clock.block(kStepsPerElectionTimeout);
-  const SteadyTime end = follower.clock.now() + ReadLease::lease_duration(calm.settings, true) + 10 * kStep;
+  const SteadyTime end = follower.clock.now() + ReadLease::lease_duration(calm.settings, true) + 10 * kStepDuration;
   while (follower.clock.now() < end) {
     const ProgressReport offer{
-        .sent_at = leader.clock.now(), .sent_after = follower.clock.now(), .commit_index = follower.raft()->commit_index()};
+        .sent_at = leader.clock.now(), .min_receiver_time = follower.clock.now(), .commit_index = follower.raft()->commit_index()};
     follower.replica()->on_message(leader.id(), encode(offer));
     cluster.run(1);
   }
@@ -197,24 +197,24 @@ TEST(SimulatedLease, OfOthersIsRespectedAfterTheLogHasReopened) {
   follower.disk.faults.fail_next_write = true;
   leader.propose("first");
   ASSERT_TRUE(run_until([&] { return follower.raft() == nullptr; }));
-  calm.cluster.run(calm.settings.reopen_delay / kStep - kStepsPerTick);
+  calm.cluster.run(calm.settings.reopen_delay / kStepDuration - kStepsPerTick);
   ASSERT_EQ(follower.raft(), nullptr);
 
   other.clock.block(kStepsPerElectionTimeout);  // it sends no further report, and its lease lasts
   leader.propose("second");
   ASSERT_TRUE(run_until([&] { return follower.visible_index() > other.visible_index(); }));
   calm.cluster.run(3 * kStepsPerTick);  // for the report of the leader
-  EXPECT_LT(follower.replica()->propagated_index().get(), follower.visible_index());
+  EXPECT_LT(follower.replica()->propagation_tracker().propagated_index(), follower.visible_index());
 }
 
 TEST(SimulationSeed, RepeatsTheSameRun) {
   set_log_level(LogLevel::off);
   const auto run_seed = [](std::uint64_t seed) {
-    Counters counters;
+    EventCounts counters;
     simulate({.membership_changes = true, .directory_loss = true}, seed, {}, counters);
     return counters;
   };
-  const Counters first = run_seed(1);
+  const EventCounts first = run_seed(1);
   EXPECT_TRUE(run_seed(1) == first);
   EXPECT_FALSE(run_seed(2) == first);
 }

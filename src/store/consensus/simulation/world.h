@@ -14,32 +14,32 @@
 namespace cc::consensus::simulation {
 
 // Time advances in steps.
-inline constexpr std::chrono::milliseconds kStep{10};
+inline constexpr std::chrono::milliseconds kStepDuration{10};
 inline constexpr std::uint64_t kStepsPerTick = 5, kStepsPerElectionTimeout = 100;  // the election timeout
 
 // Thrown when a guarantee does not hold.
-struct Violation {
-  std::string text;
+struct InvariantViolation {
+  std::string message;
 };
 [[noreturn]] inline void throw_violation(const NodeId& node, const std::string& message) {
-  throw Violation{"node " + node.text() + " " + message};
+  throw InvariantViolation{"node " + node.text() + " " + message};
 }
 
 // Rules of raft-rs that RaftNode keeps with the help of its storage. A test can let the storage break them.
-struct StorageRules {
+struct DurabilityOptions {
   bool syncs_vote = true;
-  bool keeps_commit_index = true;
+  bool persists_commit_index = true;
 };
 
 class World {
  public:
-  World(std::uint64_t seed, StorageRules storage_rules) : rules(storage_rules), random_(seed) {}
+  World(std::uint64_t seed, DurabilityOptions durability_options) : durability(durability_options), random_(seed) {}
 
   // 0 to `max`, and true with a probability.
   std::uint64_t random(std::uint64_t max) { return random_() % (max + 1); }
   bool chance(double probability) { return static_cast<double>(random_() >> 11) * 0x1.0p-53 < probability; }
 
-  const StorageRules rules;
+  const DurabilityOptions durability;
   std::uint64_t step = 1'000'000;  // Mono{} means "long ago"
   std::uint64_t max_write_steps = 5;
 
@@ -48,30 +48,30 @@ class World {
 };
 
 // The time of one machine. Its clock has an origin and a rate of its own.
-class MachineClock final : public Clock {
+class SimulatedClock final : public Clock {
  public:
   static constexpr std::uint64_t kMaxDriftPercent = 4;
 
-  explicit MachineClock(World& world)
+  explicit SimulatedClock(World& world)
       : world_(world),
-        origin_(world.random(1'000'000)),
+        offset_steps_(world.random(1'000'000)),
         rate_percent_(100 - kMaxDriftPercent + world.random(2 * kMaxDriftPercent)) {}
 
   SteadyTime now() const override {
-    return SteadyTime(SteadyTime::duration(kStep) / 100 * static_cast<std::int64_t>((origin_ + step()) * rate_percent_));
+    return SteadyTime(SteadyTime::duration(kStepDuration) / 100 * static_cast<std::int64_t>((offset_steps_ + step()) * rate_percent_));
   }
   Timestamp wall_time() const override { return Timestamp(std::chrono::floor<std::chrono::milliseconds>(now().time_since_epoch())); }
 
   // The present call of the log thread takes so long. It returns at once, but the machine is ahead of the world from
   // then on, and does nothing until the world has caught up.
-  void block(std::uint64_t steps) { blocked_until_ = step() + steps; }
-  bool is_blocked() const { return world_.step < blocked_until_; }
-  std::uint64_t step() const { return std::max(world_.step, blocked_until_); }
+  void block(std::uint64_t steps) { blocked_until_step_ = step() + steps; }
+  bool is_blocked() const { return world_.step < blocked_until_step_; }
+  std::uint64_t step() const { return std::max(world_.step, blocked_until_step_); }
 
  private:
   const World& world_;
-  const std::uint64_t origin_, rate_percent_;
-  std::uint64_t blocked_until_ = 0;
+  const std::uint64_t offset_steps_, rate_percent_;
+  std::uint64_t blocked_until_step_ = 0;
 };
 
 }  // namespace cc::consensus::simulation

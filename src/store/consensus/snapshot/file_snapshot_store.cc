@@ -25,7 +25,7 @@ Path FileSnapshotStore::file_path(Index index) const {
   return directory_ / fmt::format("{:020}", index);
 }
 
-Result<> FileSnapshotStore::prepare() const {
+Result<> FileSnapshotStore::initialize() const {
   TRYV(make_directories(directory_, 0700));
   std::error_code error;
   for (std::filesystem::directory_iterator it(directory_, error), end; !error && it != end; it.increment(error)) {
@@ -35,19 +35,19 @@ Result<> FileSnapshotStore::prepare() const {
   return {};
 }
 
-bool FileSnapshotStore::can_start(std::uint64_t bytes) {
-  if (std::chrono::steady_clock::now() < not_before_) return false;
-  if (bytes == 0) return true;
-  const auto has_space = check_free_space(bytes);
+bool FileSnapshotStore::can_start_snapshot(std::uint64_t size_bytes) {
+  if (std::chrono::steady_clock::now() < retry_at_) return false;
+  if (size_bytes == 0) return true;
+  const auto has_space = check_free_space(size_bytes);
   if (!has_space) on_failure(has_space.error());
   return has_space.has_value();
 }
 
-Result<> FileSnapshotStore::check_free_space(std::uint64_t bytes) const {
+Result<> FileSnapshotStore::check_free_space(std::uint64_t required_bytes) const {
   const auto free_bytes = free_disk_bytes(directory_);
-  if (!free_bytes || *free_bytes >= bytes + min_free_bytes_) return {};
+  if (!free_bytes || *free_bytes >= required_bytes + min_free_bytes_) return {};
   return fail(
-      errors::NoRoomForSnapshot{.free = format_size(*free_bytes), .folder = directory_.string(), .needed = format_size(bytes)});
+      errors::NoRoomForSnapshot{.free = format_size(*free_bytes), .folder = directory_.string(), .needed = format_size(required_bytes)});
 }
 
 Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snapshot) const {
@@ -58,9 +58,9 @@ Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snaps
     std::filesystem::remove(temp_path, error);
     TRYV(snapshot.write(temp_path));
     TRYV(sync_file(temp_path));
-    SnapshotReference reference{.applied = snapshot.last_applied()};
+    SnapshotReference reference{.last_applied = snapshot.last_applied()};
     Sha256 hash;
-    TRYV(read_chunks(
+    TRYV(read_file_in_chunks(
         temp_path,
         [&](std::string_view chunk) {
           hash.update(chunk);
@@ -78,8 +78,8 @@ Result<SnapshotReference> FileSnapshotStore::write(StateMachine::Snapshot& snaps
 }
 
 void FileSnapshotStore::on_failure(const Error& error) {
-  not_before_ = std::chrono::steady_clock::now() + backoff_;
-  log.warn("cannot take a snapshot; will retry, and the log grows until then",
+  retry_at_ = std::chrono::steady_clock::now() + backoff_;
+  kLog.warn("cannot take a snapshot; will retry, and the log grows until then",
            {{"error", error}, {"after_s", backoff_.count()}});
   backoff_ = std::min<std::chrono::seconds>(2 * backoff_, kMaxSnapshotBackoff);
 }
@@ -87,7 +87,7 @@ void FileSnapshotStore::on_failure(const Error& error) {
 void FileSnapshotStore::on_committed(const SnapshotReference& reference) {
   backoff_ = kMinSnapshotBackoff;
   const Path latest = file_path(reference);
-  const Path before = file_path(std::exchange(latest_index_, reference.applied.index));
+  const Path before = file_path(std::exchange(latest_index_, reference.last_applied.index));
   std::error_code error;
   for (std::filesystem::directory_iterator it(directory_, error), end; !error && it != end; it.increment(error)) {
     std::error_code ignored;
@@ -101,19 +101,19 @@ Path FileSnapshotStore::make_fetch_path() {
   return directory_ / fmt::format("fetched.{}{}", ++fetch_count_, kUnfinishedSuffix);
 }
 
-Result<> FileSnapshotStore::commit_fetched(const Path& fetched, const SnapshotReference& reference) {
-  return move_file(fetched, file_path(reference));
+Result<> FileSnapshotStore::commit_fetched(const Path& fetched_file, const SnapshotReference& reference) {
+  return move_file(fetched_file, file_path(reference));
 }
 
-void FileSnapshotStore::remove_fetched(const Path& fetched) {
+void FileSnapshotStore::remove_fetched(const Path& fetched_file) {
   std::error_code ignored;
-  std::filesystem::remove(fetched, ignored);
+  std::filesystem::remove(fetched_file, ignored);
 }
 
 Result<> FileSnapshotStore::verify(const Path& path, const SnapshotReference& reference) const {
   Sha256 hash;
   std::uint64_t bytes = 0;
-  auto read = read_chunks(
+  auto read = read_file_in_chunks(
       path,
       [&](std::string_view chunk) {
         hash.update(chunk);
@@ -127,7 +127,7 @@ Result<> FileSnapshotStore::verify(const Path& path, const SnapshotReference& re
 }
 
 std::uint64_t FileSnapshotStore::bytes_on_disk() const noexcept {
-  return directory_size(directory_);
+  return directory_size_bytes(directory_);
 }
 
 }  // namespace cc::consensus

@@ -17,21 +17,21 @@ class FileSnapshotStore final : public SnapshotStore {
   // write() and verify() end early, with `unavailable`, once `stop` is requested.
   FileSnapshotStore(const Path& log_directory, std::uint64_t min_free_bytes, std::stop_token stop = {});
 
-  Result<> prepare() const override;  // also creates the folder
-  void on_loaded(const SnapshotReference& reference) override { latest_index_ = reference.applied.index; }
-  Path file_path(const SnapshotReference& reference) const override { return file_path(reference.applied.index); }
+  Result<> initialize() const override;  // also creates the folder
+  void on_loaded(const SnapshotReference& reference) override { latest_index_ = reference.last_applied.index; }
+  Path file_path(const SnapshotReference& reference) const override { return file_path(reference.last_applied.index); }
   Result<> verify(const Path& file, const SnapshotReference& reference) const override;
-  Result<> check_free_space(std::uint64_t bytes) const override;
+  Result<> check_free_space(std::uint64_t required_bytes) const override;
   void on_committed(const SnapshotReference& reference) override;
 
-  bool can_start(std::uint64_t bytes) override;
+  bool can_start_snapshot(std::uint64_t size_bytes) override;
   Result<SnapshotReference> write(StateMachine::Snapshot& snapshot) const override;
   void on_failure(const Error& error) override;
-  void reset_backoff() override { not_before_ = {}; }
+  void reset_backoff() override { retry_at_ = {}; }
 
   Path make_fetch_path() override;
-  Result<> commit_fetched(const Path& fetched, const SnapshotReference& reference) override;
-  void remove_fetched(const Path& fetched) override;
+  Result<> commit_fetched(const Path& fetched_file, const SnapshotReference& reference) override;
+  void remove_fetched(const Path& fetched_file) override;
 
   const Path& directory() const { return directory_; }
   std::uint64_t bytes_on_disk() const noexcept;
@@ -44,7 +44,7 @@ class FileSnapshotStore final : public SnapshotStore {
   const std::stop_token stop_;
   Index latest_index_ = 0;             // of the newest snapshot that the log has
   std::uint64_t fetch_count_ = 0;  // number of fetched files
-  std::chrono::steady_clock::time_point not_before_{};
+  std::chrono::steady_clock::time_point retry_at_{};
   std::chrono::seconds backoff_;
 };
 

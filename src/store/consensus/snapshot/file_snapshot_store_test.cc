@@ -12,7 +12,7 @@ using testing::HasSubstr;
 
 class SnapshotsTest : public testing::Test {
  protected:
-  void SetUp() override { ASSERT_TRUE(snapshots.prepare()); }
+  void SetUp() override { ASSERT_TRUE(snapshots.initialize()); }
 
   SnapshotReference write(Index index) {
     EXPECT_TRUE(state_machine.apply(index, "command " + std::to_string(index)));
@@ -28,13 +28,13 @@ class SnapshotsTest : public testing::Test {
 
 TEST_F(SnapshotsTest, ReferencesContainTheChecksumOfTheFile) {
   const SnapshotReference reference = write(7);
-  EXPECT_EQ(reference.applied.index, 7u);
+  EXPECT_EQ(reference.last_applied.index, 7u);
   EXPECT_EQ(reference.size_bytes, std::filesystem::file_size(snapshots.file_path(reference)));
   EXPECT_TRUE(snapshots.verify(snapshots.file_path(reference), reference));
 
   const SnapshotReference again = SnapshotReference::decode(reference.encode()).value();
-  EXPECT_EQ(again.applied.index, reference.applied.index);
-  EXPECT_EQ(again.applied.crc, reference.applied.crc);
+  EXPECT_EQ(again.last_applied.index, reference.last_applied.index);
+  EXPECT_EQ(again.last_applied.crc, reference.last_applied.crc);
   EXPECT_EQ(again.size_bytes, reference.size_bytes);
   EXPECT_EQ(again.sha256, reference.sha256);
 }
@@ -77,7 +77,7 @@ TEST_F(SnapshotsTest, RemovesUnfinishedFilesAtStart) {
   const SnapshotReference reference = write(1);
   const Path half = snapshots.file_path(reference).string() + ".unfinished";
   ASSERT_TRUE(write_file(half, "half a snapshot"));
-  ASSERT_TRUE(snapshots.prepare());
+  ASSERT_TRUE(snapshots.initialize());
   EXPECT_FALSE(std::filesystem::exists(half));
   EXPECT_TRUE(snapshots.verify(snapshots.file_path(reference), reference));
 }
@@ -89,12 +89,12 @@ TEST_F(SnapshotsTest, RemovesAFileThatCannotBeWritten) {
 }
 
 TEST_F(SnapshotsTest, WaitsForSpaceAndAfterAFailureUnlessRequested) {
-  EXPECT_TRUE(snapshots.can_start(1));
-  EXPECT_FALSE(snapshots.can_start(std::uint64_t{1} << 62));
-  EXPECT_FALSE(snapshots.can_start(1));
+  EXPECT_TRUE(snapshots.can_start_snapshot(1));
+  EXPECT_FALSE(snapshots.can_start_snapshot(std::uint64_t{1} << 62));
+  EXPECT_FALSE(snapshots.can_start_snapshot(1));
   snapshots.reset_backoff();
-  EXPECT_TRUE(snapshots.can_start(1));
-  EXPECT_FALSE((FileSnapshotStore{directory.path(), std::uint64_t{1} << 62}.can_start(1)));
+  EXPECT_TRUE(snapshots.can_start_snapshot(1));
+  EXPECT_FALSE((FileSnapshotStore{directory.path(), std::uint64_t{1} << 62}.can_start_snapshot(1)));
 }
 
 }  // namespace

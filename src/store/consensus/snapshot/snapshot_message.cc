@@ -14,7 +14,7 @@ std::string SnapshotMessage::encode() const {
 }
 
 Result<SnapshotMessage> SnapshotMessage::decode(std::string_view bytes) {
-  const auto in = parse_as<peer::SnapshotOffer>(bytes);
+  const auto in = parse_proto<peer::SnapshotOffer>(bytes);
   if (!in) return unknown_message_error();
   SnapshotMessage offer{.members_index = in->members_index()};
   TRY(offer.reference, SnapshotReference::decode(in->reference()));

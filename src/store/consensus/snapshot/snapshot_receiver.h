@@ -1,7 +1,7 @@
 // Receives a snapshot from the leader, for a node whose log or state is too old. One at a time; log thread only.
 //
-//   offered ─► fetched ─► verified ─► passed to raft-rs ─┬─► install() ─► finish()
-//                                                        └─► drop(): raft-rs does not need it
+//   offered ─► fetched ─► verified ─► passed to raft-rs ─┬─► install() ─► finish_install()
+//                                                        └─► abort_transfer(): raft-rs does not need it
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@ namespace cc::consensus {
 class SnapshotReceiver {
  public:
   struct Offer {
-    MemberId from = 0;
+    MemberId sender = 0;
     std::string message;  // for raft-rs
   };
   struct InstalledSnapshot {
@@ -37,15 +37,15 @@ class SnapshotReceiver {
   void on_fetched(const Path& destination, Result<> result);
   // Returns the offer once, when it may be passed to raft-rs.
   std::optional<Offer> take_verified_offer();
-  void drop();
-  // Replaces the log by LogStorage::save_snapshot(); finish() must follow its end. internal when this is not the
+  void abort_transfer();
+  // Replaces the log by LogStorage::save_snapshot(); finish_install() must follow its end. internal when this is not the
   // snapshot that was fetched.
   Result<> install(SnapshotMetadata metadata, const SnapshotReference& reference);
-  InstalledSnapshot finish();  // requires: is_installing()
+  InstalledSnapshot finish_install();  // requires: is_installing()
   void close() { closing_ = true; }
 
-  bool is_busy() const { return current_.has_value(); }
-  bool is_installing() const { return current_ && current_->metadata; }
+  bool is_busy() const { return transfer_.has_value(); }
+  bool is_installing() const { return transfer_ && transfer_->metadata; }
 
  private:
   struct Transfer {
@@ -62,7 +62,7 @@ class SnapshotReceiver {
   LogStorage& storage_;
   SnapshotStore& store_;
   bool closing_ = false;
-  std::optional<Transfer> current_;
+  std::optional<Transfer> transfer_;
 };
 
 }  // namespace cc::consensus

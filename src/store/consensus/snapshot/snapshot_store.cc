@@ -26,8 +26,8 @@ std::uint32_t reference_checksum(std::string encoded) {
 std::string SnapshotReference::encode() const {
   std::string out(kShaOffset, '\0');
   std::ranges::copy(in_place ? kMagicInPlace : kSnapshotMagic, out.begin());
-  put_little_endian(out.data() + kIndexOffset, applied.index);
-  put_little_endian(out.data() + kCommandCrcOffset, applied.crc);
+  put_little_endian(out.data() + kIndexOffset, last_applied.index);
+  put_little_endian(out.data() + kCommandCrcOffset, last_applied.crc);
   put_little_endian(out.data() + kSizeOffset, size_bytes);
   out += sha256;
   put_little_endian(out.data() + kCrcOffset, reference_checksum(out));
@@ -40,7 +40,7 @@ Result<SnapshotReference> SnapshotReference::decode(std::string_view bytes) {
     return fail(errors::SnapshotFormatUnknown{});
   if (get_little_endian<std::uint32_t>(bytes.substr(kCrcOffset)) != reference_checksum(std::string(bytes)))
     return fail(errors::SnapshotReferenceDamaged{});
-  return SnapshotReference{.applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
+  return SnapshotReference{.last_applied = {.index = get_little_endian<std::uint64_t>(bytes.substr(kIndexOffset)),
                                        .crc = get_little_endian<std::uint32_t>(bytes.substr(kCommandCrcOffset))},
                            .size_bytes = get_little_endian<std::uint64_t>(bytes.substr(kSizeOffset)),
                            .sha256 = std::string(bytes.substr(kShaOffset)),

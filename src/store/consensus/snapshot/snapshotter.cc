@@ -13,11 +13,11 @@ constexpr std::uint64_t kEntryOverheadBytes = 64;      // overhead of an entry b
 constexpr std::uint64_t kMaxTrailingBytes = 8u << 20;  // entries in memory that a snapshot also contains
 constexpr std::uint64_t kMaxIntervalFactor = 4;         // maximum factor between snapshots of a large state
 constexpr std::uint64_t kStaggerDivisor = 8;           // each node delays its snapshots by this part of the interval
-constexpr std::uint64_t kMaxRetentionFactor = 8;    // so many times snapshot_after_bytes
+constexpr std::uint64_t kMaxRetentionFactor = 8;    // so many times snapshot_threshold_bytes
 
 // A snapshot without a copy.
 Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
-  const SnapshotReference reference{.applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .in_place = true};
+  const SnapshotReference reference{.last_applied = snapshot.last_applied(), .size_bytes = snapshot.size_bytes(), .in_place = true};
   TRYV(snapshot.sync_in_place());
   return reference;
 }
@@ -27,7 +27,7 @@ Result<SnapshotReference> snapshot_in_place(StateMachine::Snapshot& snapshot) {
 void Snapshotter::on_loaded(SnapshotMetadata metadata, const SnapshotReference& reference) {
   latest_ = std::move(metadata);
   in_place_ = reference.in_place;
-  size_ = reference.size_bytes;
+  latest_size_bytes_ = reference.size_bytes;
 }
 
 void Snapshotter::on_installed(SnapshotMetadata metadata, const SnapshotReference& reference) {
@@ -35,7 +35,7 @@ void Snapshotter::on_installed(SnapshotMetadata metadata, const SnapshotReferenc
   in_place_ = false;
   entry_sizes_.clear();
   if (reference.is_empty()) return;
-  size_ = reference.size_bytes;
+  latest_size_bytes_ = reference.size_bytes;
   bytes_at_snapshot_ = bytes_applied_;
 }
 
@@ -56,9 +56,9 @@ void Snapshotter::set_copy_requested(bool requested, Index last_index) {
 // The cost of a copy grows with the state: larger states are copied less often, and above Options::copied_state only
 // when a member needs a copy. The nodes take their snapshots at different times.
 std::uint64_t Snapshotter::bytes_between_snapshots(const MemberList& members) const {
-  const std::uint64_t min_bytes = options_.snapshot_after_bytes;
-  const std::uint64_t bytes = should_copy(size_) ? std::clamp(size_, min_bytes, kMaxIntervalFactor * min_bytes) : min_bytes;
-  const auto rank = std::ranges::count_if(members.items, [&](const Member& member) { return member.node < options_.node_id; });
+  const std::uint64_t min_bytes = options_.snapshot_threshold_bytes;
+  const std::uint64_t bytes = should_copy(latest_size_bytes_) ? std::clamp(latest_size_bytes_, min_bytes, kMaxIntervalFactor * min_bytes) : min_bytes;
+  const auto rank = std::ranges::count_if(members.items, [&](const Member& member) { return member.node_id < options_.node_id; });
   return bytes + bytes * static_cast<std::uint64_t>(rank) / kStaggerDivisor;
 }
 
@@ -73,62 +73,62 @@ bool Snapshotter::is_copy_due(Index applied_index) const {
 // Keeps entries for a member that installs a copy or was disconnected, if they are not too many: without them it would
 // need another copy.
 bool Snapshotter::should_retain_entries() const {
-  const std::uint64_t max = kMaxRetentionFactor * options_.snapshot_after_bytes;
+  const std::uint64_t max = kMaxRetentionFactor * options_.snapshot_threshold_bytes;
   return bytes_applied_ - bytes_at_snapshot_ < max && delegate_.has_lagging_member(latest_.index);
 }
 
-bool Snapshotter::is_due(Index applied_index, const MemberList& members, bool requested) const {
+bool Snapshotter::is_due(Index applied_index, const MemberList& members, bool force) const {
   const Index entries = applied_index - latest_.index;
   if (is_copy_due(applied_index)) return entries > 0 || in_place_;
   if (entries == 0) return false;
-  if (requested) return true;
-  const unsigned max = options_.snapshot_after_entries;
+  if (force) return true;
+  const unsigned max = options_.snapshot_threshold_entries;
   const bool due =
       (max != 0 && entries >= max) || bytes_applied_ - bytes_at_snapshot_ >= bytes_between_snapshots(members);
-  return due && (should_copy(size_) || !should_retain_entries());
+  return due && (should_copy(latest_size_bytes_) || !should_retain_entries());
 }
 
-void Snapshotter::start(SnapshotMetadata metadata, bool requested) {
+void Snapshotter::start(SnapshotMetadata metadata, bool force) {
   CHECK(!is_busy() && !storage_.is_saving_snapshot(), is_busy());
   CHECK(metadata.index >= latest_.index, metadata.index, latest_.index);  // the log may lack the entries in between
   const bool is_for_member = is_copy_due(metadata.index);
   const auto makes_copy = [&](std::uint64_t bytes) { return is_for_member || should_copy(bytes); };
-  if (!store_.can_start(makes_copy(size_) ? size_ : 0)) return;
+  if (!store_.can_start_snapshot(makes_copy(latest_size_bytes_) ? latest_size_bytes_ : 0)) return;
   auto source = delegate_.begin_snapshot();
   if (!source) return store_.on_failure(source.error());
   const std::uint64_t bytes = (*source)->size_bytes();
-  if (!store_.can_start(makes_copy(bytes) ? bytes : 0)) return;
-  current_ = std::make_unique<PendingSnapshot>();
-  current_->source = *std::move(source);
-  current_->metadata = std::move(metadata);
-  current_->bytes_applied = bytes_applied_;
-  current_->makes_copy = makes_copy(bytes);
-  current_->trailing_entries = requested ? 1 : trailing_entry_count();
+  if (!store_.can_start_snapshot(makes_copy(bytes) ? bytes : 0)) return;
+  pending_ = std::make_unique<PendingSnapshot>();
+  pending_->source = *std::move(source);
+  pending_->metadata = std::move(metadata);
+  pending_->bytes_applied = bytes_applied_;
+  pending_->makes_copy = makes_copy(bytes);
+  pending_->trailing_entries = force ? 1 : trailing_entry_count();
   // Keeps the entries after the previous snapshot: nodes that lack older ones need a copy.
-  if (!should_copy(bytes) && !requested)
-    current_->trailing_entries = std::max(current_->trailing_entries, static_cast<unsigned>(current_->metadata.index - latest_.index));
+  if (!should_copy(bytes) && !force)
+    pending_->trailing_entries = std::max(pending_->trailing_entries, static_cast<unsigned>(pending_->metadata.index - latest_.index));
   storage_.run_in_background(
       [this] {
-        StateMachine::Snapshot& state = *current_->source;
-        current_->write_result = current_->makes_copy ? store_.write(state) : snapshot_in_place(state);
+        StateMachine::Snapshot& state = *pending_->source;
+        pending_->write_result = pending_->makes_copy ? store_.write(state) : snapshot_in_place(state);
       },
       [this] { on_written(); });
 }
 
 void Snapshotter::on_written() {
-  current_->source.reset();
-  if (closing_) return current_.reset();
-  if (!*current_->write_result) {
-    store_.on_failure(current_->write_result->error());
-    return current_.reset();
+  pending_->source.reset();
+  if (closing_) return pending_.reset();
+  if (!*pending_->write_result) {
+    store_.on_failure(pending_->write_result->error());
+    return pending_.reset();
   }
   // One more entry than in memory: after a restart the first one cannot be sent, it only provides its term.
-  const unsigned trailing_entries = current_->trailing_entries + 1;
-  storage_.save_snapshot(current_->metadata, (**current_->write_result).encode(), trailing_entries);
+  const unsigned trailing_entries = pending_->trailing_entries + 1;
+  storage_.save_snapshot(pending_->metadata, (**pending_->write_result).encode(), trailing_entries);
 }
 
 std::optional<Snapshotter::SnapshotResult> Snapshotter::finish(Result<> result) {
-  const std::unique_ptr<PendingSnapshot> taken = std::move(current_);
+  const std::unique_ptr<PendingSnapshot> taken = std::move(pending_);
   if (closing_) return std::nullopt;
   CHECK(taken && taken->write_result && *taken->write_result);  // only a complete snapshot replaces entries of the log
   if (!result) {
@@ -139,7 +139,7 @@ std::optional<Snapshotter::SnapshotResult> Snapshotter::finish(Result<> result) 
   on_loaded(std::move(taken->metadata), reference);
   bytes_at_snapshot_ = taken->bytes_applied;
   store_.on_committed(reference);
-  log.info(in_place_ ? "truncated the log" : "took a snapshot", {{"index", latest_.index}, {"bytes", reference.size_bytes}});
+  kLog.info(in_place_ ? "truncated the log" : "took a snapshot", {{"index", latest_.index}, {"bytes", reference.size_bytes}});
   return SnapshotResult{.reference = reference, .compact_index = latest_.index - std::min<Index>(taken->trailing_entries, latest_.index)};
 }
 

@@ -37,11 +37,11 @@ class Snapshotter {
   void set_copy_requested(bool requested, Index last_index);
   void close() { closing_ = true; }  // a snapshot in progress is dropped
 
-  // `applied_index`: the last applied entry. `requested`: by an operator, regardless of the size of the log.
-  bool is_due(Index applied_index, const MemberList& members, bool requested) const;
+  // `applied_index`: the last applied entry. `force`: by an operator, regardless of the size of the log.
+  bool is_due(Index applied_index, const MemberList& members, bool force) const;
   // Starts to write the state at `metadata`, if that is possible now. Unless that fails, it is passed to
   // LogStorage::save_snapshot(), and finish() must get the result. requires: !is_busy(), and the storage is not is_saving_snapshot()
-  void start(SnapshotMetadata metadata, bool requested);
+  void start(SnapshotMetadata metadata, bool force);
   struct SnapshotResult {
     SnapshotReference reference;
     Index compact_index = 0;  // entries up to here are not needed in memory any more
@@ -49,9 +49,9 @@ class Snapshotter {
   // On success the snapshot is the newest.
   std::optional<SnapshotResult> finish(Result<> result);
 
-  bool is_busy() const { return current_ != nullptr; }
+  bool is_busy() const { return pending_ != nullptr; }
   const SnapshotMetadata& latest() const { return latest_; }
-  bool has_snapshot() const { return size_ != 0; }  // false while latest() is only the list of the initial members
+  bool has_snapshot() const { return latest_size_bytes_ != 0; }  // false while latest() is only the list of the initial members
 
  private:
   struct PendingSnapshot {
@@ -81,10 +81,10 @@ class Snapshotter {
   Delegate& delegate_;
   bool closing_ = false;
 
-  std::unique_ptr<PendingSnapshot> current_;
+  std::unique_ptr<PendingSnapshot> pending_;
   std::optional<CopyRequest> copy_request_;
   SnapshotMetadata latest_;
-  std::uint64_t size_ = 0;               // of the newest snapshot
+  std::uint64_t latest_size_bytes_ = 0;               // of the newest snapshot
   bool in_place_ = false;                // the newest snapshot has no file
   std::deque<std::size_t> entry_sizes_;  // of the entries that were applied last
   std::uint64_t bytes_applied_ = 0, bytes_at_snapshot_ = 0;

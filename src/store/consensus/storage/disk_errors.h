@@ -9,10 +9,10 @@
 
 namespace cc::consensus {
 
-// `error`: the errno of a system call.
-inline std::unexpected<Error> disk_error(const LocalizedMessage& operation, const Path& path, int error) {
+// `error_number`: the errno of a system call.
+inline std::unexpected<Error> disk_error(const LocalizedMessage& operation, const Path& path, int error_number) {
   return fail(errors::RaftFileOperationFailed{
-      .operation = operation, .path = path.string(), .cause = std::system_category().message(error)});
+      .operation = operation, .path = path.string(), .cause = std::system_category().message(error_number)});
 }
 
 inline std::unexpected<Error> corrupt_log_error(const LocalizedMessage& detail) {

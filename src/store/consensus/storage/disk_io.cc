@@ -39,17 +39,17 @@ int write_durably(BlockWrite rest) {
 
 }  // namespace
 
-DiskIo::DiskIo(boost::asio::io_context& io) : io_(io), completions_(io) {
+DiskIo::DiskIo(boost::asio::io_context& io) : io_(io), completion_event_(io) {
   UniqueFd events(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC));
-  if (events.get() < 0 || ::syscall(SYS_io_setup, 1, &context_) != 0) return;
+  if (events.get() < 0 || ::syscall(SYS_io_setup, 1, &aio_context_) != 0) return;
   boost::system::error_code error;
-  completions_.assign(events.get(), error);
+  completion_event_.assign(events.get(), error);
   if (!error) events.release();
 }
 
 DiskIo::~DiskIo() {
-  CHECK(is_idle(), running_);
-  if (context_ != 0) ::syscall(SYS_io_destroy, context_);
+  CHECK(is_idle(), running_job_count_);
+  if (aio_context_ != 0) ::syscall(SYS_io_destroy, aio_context_);
 }
 
 boost::asio::thread_pool& DiskIo::workers() {
@@ -62,21 +62,21 @@ boost::asio::thread_pool& DiskIo::workers() {
   return *workers_;
 }
 
-void DiskIo::run(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
-  ++running_;
+void DiskIo::run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
+  ++running_job_count_;
   boost::asio::post(workers(), [this, work = std::move(work), on_done = std::move(on_done)]() mutable {
     work();
     boost::asio::post(io_, [this, finished = std::move(work), callback = std::move(on_done)]() mutable {
-      --running_;
+      --running_job_count_;
       callback();
     });
   });
 }
 
 void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int error)> on_done) {
-  CHECK(!write_done_);
-  write_ = write;
-  write_done_ = std::move(on_done);
+  CHECK(!on_write_done_);
+  pending_write_ = write;
+  on_write_done_ = std::move(on_done);
   iocb request{};
   request.aio_lio_opcode = IOCB_CMD_PWRITE;
   request.aio_fildes = static_cast<std::uint32_t>(write.fd);
@@ -85,23 +85,23 @@ void DiskIo::write(const BlockWrite& write, std::move_only_function<void(int err
   request.aio_offset = static_cast<std::int64_t>(write.offset);
   request.aio_rw_flags = RWF_DSYNC | RWF_NOWAIT;
   request.aio_flags = IOCB_FLAG_RESFD;
-  request.aio_resfd = static_cast<std::uint32_t>(completions_.native_handle());
+  request.aio_resfd = static_cast<std::uint32_t>(completion_event_.native_handle());
   iocb* requests[] = {&request};
-  if (!completions_.is_open() || ::syscall(SYS_io_submit, context_, 1, requests) != 1) return write_on_thread();
-  completions_.async_read_some(boost::asio::buffer(&completed_, sizeof completed_),
+  if (!completion_event_.is_open() || ::syscall(SYS_io_submit, aio_context_, 1, requests) != 1) return write_on_thread();
+  completion_event_.async_read_some(boost::asio::buffer(&completion_count_, sizeof completion_count_),
                                [this](const boost::system::error_code&, std::size_t) { reap_completion(); });
 }
 
 void DiskIo::reap_completion() {
   io_event event{};
-  while (::syscall(SYS_io_getevents, context_, 1, 1, &event, nullptr) < 0 && errno == EINTR) {
+  while (::syscall(SYS_io_getevents, aio_context_, 1, 1, &event, nullptr) < 0 && errno == EINTR) {
   }
-  if (std::cmp_not_equal(event.res, write_.bytes.size())) return write_on_thread();
-  std::exchange(write_done_, nullptr)(0);
+  if (std::cmp_not_equal(event.res, pending_write_.bytes.size())) return write_on_thread();
+  std::exchange(on_write_done_, nullptr)(0);
 }
 
 void DiskIo::write_on_thread() {
-  run([this] { write_error_ = write_durably(write_); }, [this] { std::exchange(write_done_, nullptr)(write_error_); });
+  run_in_background([this] { write_error_ = write_durably(pending_write_); }, [this] { std::exchange(on_write_done_, nullptr)(write_error_); });
 }
 
 }  // namespace cc::consensus

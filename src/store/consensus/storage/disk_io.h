@@ -23,7 +23,7 @@ class DiskIo {
   ~DiskIo();  // requires: is_idle()
 
   // Runs `work` on another thread. Both functions are destroyed on the thread of the io_context.
-  void run(std::move_only_function<void()> work, std::move_only_function<void()> on_done);
+  void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done);
 
   // `on_done` gets 0 when the bytes are on disk, or an errno. requires: no other write is running
   //
@@ -31,7 +31,7 @@ class DiskIo {
   // not complete the write that way, a thread repeats it.
   void write(const BlockWrite& write, std::move_only_function<void(int error)> on_done);
 
-  bool is_idle() const { return running_ == 0 && !write_done_; }
+  bool is_idle() const { return running_job_count_ == 0 && !on_write_done_; }
 
  private:
   boost::asio::thread_pool& workers();
@@ -40,13 +40,13 @@ class DiskIo {
 
   boost::asio::io_context& io_;
   std::optional<boost::asio::thread_pool> workers_;
-  int running_ = 0;
-  aio_context_t context_ = 0;
-  boost::asio::posix::stream_descriptor completions_;  // an eventfd; not open if there is no asynchronous I/O
-  std::uint64_t completed_ = 0;                        // what is read from it
-  BlockWrite write_;
+  int running_job_count_ = 0;
+  aio_context_t aio_context_ = 0;
+  boost::asio::posix::stream_descriptor completion_event_;  // an eventfd; not open if there is no asynchronous I/O
+  std::uint64_t completion_count_ = 0;                        // what is read from it
+  BlockWrite pending_write_;
   int write_error_ = 0;
-  std::move_only_function<void(int error)> write_done_;
+  std::move_only_function<void(int error)> on_write_done_;
 };
 
 }  // namespace cc::consensus

@@ -14,7 +14,7 @@ namespace cc::consensus {
 enum class EntryKind : std::uint16_t {
   command = 1,  // has a frame: entry_frame.h
   barrier = 2,  // the empty entry of a new leader
-  members = 3,  // MemberList::encode(), written without raft-rs: the initial members, or those after a recovery
+  membership = 3,  // MemberList::encode(), written without raft-rs: the initial members, or those after a recovery
 };
 
 // Copies share the bytes.
@@ -22,7 +22,7 @@ struct Entry {
   Term term = 0;
   EntryKind kind = EntryKind::command;
   std::string_view bytes;  // a multiple of eight bytes
-  std::shared_ptr<const void> owner;
+  std::shared_ptr<const void> bytes_owner;
 };
 
 // The state up to an index, which a snapshot replaces.

@@ -23,7 +23,7 @@ Entry make_framed_entry(std::string_view content, FrameType type) {
   put_little_endian(base.get() + 4, static_cast<std::uint32_t>(type));
   std::memcpy(base.get() + kFrameHeaderBytes, content.data(), content.size());
   std::memset(base.get() + kFrameHeaderBytes + content.size(), 0, length - kFrameHeaderBytes - content.size());
-  return {.term = 0, .kind = EntryKind::command, .bytes = {base.get(), length}, .owner = base};
+  return {.term = 0, .kind = EntryKind::command, .bytes = {base.get(), length}, .bytes_owner = base};
 }
 
 std::optional<FrameType> parse_frame_type(std::string_view entry) {
@@ -33,7 +33,7 @@ std::optional<FrameType> parse_frame_type(std::string_view entry) {
   return type;
 }
 
-Result<std::string_view> frame_payload(std::string_view entry) {
+Result<std::string_view> parse_frame_payload(std::string_view entry) {
   if (!parse_frame_type(entry)) {
     return fail(errors::LogEntryFormatUnknown{});
   }

@@ -19,7 +19,7 @@ inline constexpr std::size_t kMaxCommandBytes = 128u << 20;
 
 enum class FrameType : std::uint32_t {
   command = 1,  // a command for the state machine
-  members = 2,  // Members::encode(); voters and learners stay the same
+  membership = 2,  // Members::encode(); voters and learners stay the same
   conf_change = 3,   // the data of a CC_MEMBERS entry, whose context is Members::encode()
 };
 
@@ -28,6 +28,6 @@ Entry make_framed_entry(std::string_view content, FrameType type = FrameType::co
 
 std::optional<FrameType> parse_frame_type(std::string_view entry);  // nullopt: it has none that this version knows
 // The content of the frame; corruption when there is none.
-Result<std::string_view> frame_payload(std::string_view entry);
+Result<std::string_view> parse_frame_payload(std::string_view entry);
 
 }  // namespace cc::consensus

@@ -43,7 +43,7 @@ Result<> FileLogStorage::bootstrap(const MemberList& members) {
     return corrupt_log_error(errors::RaftVoteWithoutLog{.folder = directory_.path().string()});
   TRYV(save_vote(1, 0));
   const std::string list = members.encode();
-  return add_error_context(write_first_segment(directory_.path(), {.term = 1, .kind = EntryKind::members, .bytes = list}),
+  return add_error_context(write_first_segment(directory_.path(), {.term = 1, .kind = EntryKind::membership, .bytes = list}),
                    errors::RaftMakeLog{});
 }
 
@@ -56,29 +56,29 @@ Result<FileLogStorage::LoadResult> FileLogStorage::load() {
   // Without it the node could vote twice in a term.
   if (!vote && next_index_ > 1) return corrupt_log_error(errors::RaftLogLacksVote{.folder = directory_.path().string()});
   if (vote) TRYV(save_vote(vote->term, vote->voted_for));  // after a failed write, it may be in the page cache only
-  return LoadResult{.stored = {.term = vote ? vote->term : 0,
-                           .vote = vote ? vote->voted_for : 0,
+  return LoadResult{.state = {.term = vote ? vote->term : 0,
+                           .voted_for = vote ? vote->voted_for : 0,
                            .snapshot = std::move(snapshot.metadata),
                            .first_index = log.first_index,
                            .entries = std::move(log.entries)},
                 .snapshot_reference = std::move(snapshot.reference)};
 }
 
-Result<> FileLogStorage::save_vote(Term term, MemberId vote) {
-  return add_error_context(write_vote(directory_.path(), {.term = term, .voted_for = vote}), errors::RaftWriteVote{});
+Result<> FileLogStorage::save_vote(Term term, MemberId voted_for) {
+  return add_error_context(write_vote(directory_.path(), {.term = term, .voted_for = voted_for}), errors::RaftWriteVote{});
 }
 
 void FileLogStorage::append(std::vector<Entry> entries) {
-  CHECK(!is_appending() && !entries.empty(), entries_.size(), entries.size());
+  CHECK(!is_appending() && !entries.empty(), pending_entries_.size(), entries.size());
   CHECK(!is_saving_snapshot() || trailing_entries_ > 0);
-  entries_ = std::move(entries);
-  started_at_ = std::chrono::steady_clock::now();
-  advance();
+  pending_entries_ = std::move(entries);
+  append_started_at_ = std::chrono::steady_clock::now();
+  start_pending_work();
 }
 
-void FileLogStorage::truncate(Index from) {
-  CHECK(!is_appending() && from <= next_index_, from, next_index_);
-  next_index_ = from;
+void FileLogStorage::truncate(Index from_index) {
+  CHECK(!is_appending() && from_index <= next_index_, from_index, next_index_);
+  next_index_ = from_index;
   truncate_pending_ = true;
 }
 
@@ -87,19 +87,19 @@ void FileLogStorage::save_snapshot(const SnapshotMetadata& metadata, std::string
   snapshot_ = {.metadata = metadata, .reference = std::move(reference)};
   trailing_entries_ = trailing_entries;
   snapshot_pending_ = true;
-  advance();
+  start_pending_work();
 }
 
 void FileLogStorage::close() {
   closing_ = true;
-  advance();
+  start_pending_work();
 }
 
 void FileLogStorage::poll() {
   if (files_closed_ && disk_.is_idle() && !std::exchange(close_reported_, true)) delegate().on_storage_closed();
 }
 
-Result<> FileLogStorage::probe() const {
+Result<> FileLogStorage::probe_disk() const {
   static constexpr std::array<char, 512> kZeros{};
   const Path path = directory_.path() / "probe";
   const UniqueFd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
@@ -110,14 +110,14 @@ Result<> FileLogStorage::probe() const {
 }
 
 void FileLogStorage::run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) {
-  disk_.run(std::move(work), [this, on_done = std::move(on_done)]() mutable {
+  disk_.run_in_background(std::move(work), [this, on_done = std::move(on_done)]() mutable {
     on_done();
-    advance();
+    start_pending_work();
   });
 }
 
 // Starts what can run now. Called after each request and each completion.
-void FileLogStorage::advance() {
+void FileLogStorage::start_pending_work() {
   if (segment_busy_) return;
   if (closing_) {
     if (!disk_.is_idle()) return;
@@ -136,10 +136,10 @@ void FileLogStorage::advance() {
     segment_busy_ = true;
     return run_in_background([] {}, [this] { finish_append(fail(*failure_)); });
   }
-  if (truncate_pending_ || (open_segment_ && !open_segment_->has_capacity_for(entries_))) return close_open_segment();
+  if (truncate_pending_ || (open_segment_ && !open_segment_->has_capacity_for(pending_entries_))) return close_open_segment();
   if (!open_segment_) {
     open_segment_ = std::exchange(spare_segment_, std::nullopt);
-    allocate_spare();
+    allocate_spare_segment();
   }
   if (open_segment_) write_entries();
 }
@@ -158,7 +158,7 @@ void FileLogStorage::close_open_segment() {
   });
 }
 
-void FileLogStorage::allocate_spare() {
+void FileLogStorage::allocate_spare_segment() {
   if (std::exchange(allocating_, true)) return;
   run_for_result(
       *this, [&directory = directory_.path(), number = ++last_segment_number_] { return OpenSegment::allocate(directory, number); },
@@ -174,22 +174,22 @@ void FileLogStorage::allocate_spare() {
 
 void FileLogStorage::write_entries() {
   segment_busy_ = true;
-  disk_.write(open_segment_->stage(next_index_, entries_), [this](int error) {
+  disk_.write(open_segment_->stage_entries(next_index_, pending_entries_), [this](int error) {
     if (error == 0) {
       open_segment_->commit_staged();
-      next_index_ += entries_.size();
+      next_index_ += pending_entries_.size();
     } else {
       failure_ = Error{Code::unavailable, std::system_category().message(error)};
     }
     finish_append(failure_ ? fail(*failure_) : Result<>());
-    advance();
+    start_pending_work();
   });
 }
 
 void FileLogStorage::finish_append(Result<> result) {
   segment_busy_ = false;
-  entries_.clear();
-  delegate().on_appended(add_error_context(std::move(result), errors::RaftWriteLog{}), std::chrono::steady_clock::now() - started_at_);
+  pending_entries_.clear();
+  delegate().on_appended(add_error_context(std::move(result), errors::RaftWriteLog{}), std::chrono::steady_clock::now() - append_started_at_);
 }
 
 // Appends continue meanwhile, unless the snapshot replaces the log.

@@ -1,7 +1,7 @@
 // The log on disk: term and vote, entries in segments, and the reference to the newest snapshot. Why it is our own
 // code: docs/decisions/0002.
 //
-// All calls except probe() are on the log thread, which runs `io` and keeps it from running out of work.
+// All calls except probe_disk() are on the log thread, which runs `io` and keeps it from running out of work.
 #pragma once
 
 #include <chrono>
@@ -35,23 +35,23 @@ class FileLogStorage final : public LogStorage {
   Result<LoadResult> load() override;
   void close() override;
 
-  Result<> save_vote(Term term, MemberId vote) override;
+  Result<> save_vote(Term term, MemberId voted_for) override;
   Result<Index> read_commit_index() const override { return directory_.read_commit_index(); }
   Result<> save_commit_index(Index index) override { return directory_.save_commit_index(index); }
   void append(std::vector<Entry> entries) override;
-  void truncate(Index from) override;
+  void truncate(Index from_index) override;
   void save_snapshot(const SnapshotMetadata& metadata, std::string reference, unsigned trailing_entries) override;
-  bool is_appending() const override { return !entries_.empty(); }
+  bool is_appending() const override { return !pending_entries_.empty(); }
   bool is_saving_snapshot() const override { return snapshot_.has_value(); }
 
   void run_in_background(std::move_only_function<void()> work, std::move_only_function<void()> on_done) override;
   void poll() override;
-  Result<> probe() const override;
+  Result<> probe_disk() const override;
 
  private:
-  void advance();
+  void start_pending_work();
   void close_open_segment();
-  void allocate_spare();
+  void allocate_spare_segment();
   void write_entries();
   void finish_append(Result<> result);
   void write_snapshot();
@@ -68,10 +68,10 @@ class FileLogStorage final : public LogStorage {
   bool segment_busy_ = false;     // it is being written or closed
   std::optional<Error> failure_;  // the end of the log is unknown, so all further appends fail
 
-  Index next_index_ = 1;  // index of entries_[0]
+  Index next_index_ = 1;  // index of pending_entries_[0]
   bool truncate_pending_ = false;
-  std::vector<Entry> entries_;
-  std::chrono::steady_clock::time_point started_at_{};  // when the current append() started
+  std::vector<Entry> pending_entries_;
+  std::chrono::steady_clock::time_point append_started_at_{};  // when the current append() started
 
   std::optional<SnapshotRecord> snapshot_;
   unsigned trailing_entries_ = 0;

@@ -42,9 +42,9 @@ class FileLogStorageTest : public testing::Test {
   // The terms of the entries that the next start finds.
   std::vector<Term> terms() {
     const FileLogStorage::LoadResult loaded = reopen().value();
-    first = loaded.stored.first_index;
+    first = loaded.state.first_index;
     std::vector<Term> found;
-    for (const Entry& entry : loaded.stored.entries) {
+    for (const Entry& entry : loaded.state.entries) {
       found.push_back(entry.term);
       if (entry.kind == EntryKind::command)
         EXPECT_EQ(entry.bytes, std::string(entry.bytes.size(), static_cast<char>('a' + entry.term)));
@@ -61,29 +61,29 @@ class FileLogStorageTest : public testing::Test {
 
   TempDirectory temp_dir;
   const LogDirectory directory = LogDirectory::open(temp_dir.path(), 1).value();
-  const MemberList members{{{.id = 1, .address = "127.0.0.1:7848", .node = 1}}};
+  const MemberList members{{{.id = 1, .address = "127.0.0.1:7848", .node_id = 1}}};
   std::optional<OfflineStorage> files;
   Index first = 0;
 };
 
 TEST_F(FileLogStorageTest, KeepsEntriesAcrossBlocksAndSegments) {
   append({2, 3, 4}, 4048);  // the first ends exactly at the end of a block
-  append({5, 6, 7}, kSegmentSize / 2);
-  append({8}, kSegmentSize + 8);
+  append({5, 6, 7}, kSegmentBytes / 2);
+  append({8}, kSegmentBytes + 8);
   append({9});
   EXPECT_THAT(terms(), ElementsAre(1, 2, 3, 4, 5, 6, 7, 8, 9));
 }
 
 TEST_F(FileLogStorageTest, ProbeLeavesTheLogAsItIs) {
   append({2});
-  EXPECT_TRUE((**files).probe());
-  EXPECT_TRUE((**files).probe());
+  EXPECT_TRUE((**files).probe_disk());
+  EXPECT_TRUE((**files).probe_disk());
   EXPECT_THAT(terms(), ElementsAre(1, 2));
 }
 
 TEST_F(FileLogStorageTest, ProbeReportsAFileThatCannotBeWritten) {
   std::filesystem::create_directory(directory.path() / "probe");
-  EXPECT_EQ((**files).probe().error().code, Code::unavailable);
+  EXPECT_EQ((**files).probe_disk().error().code, Code::unavailable);
 }
 
 TEST_F(FileLogStorageTest, ClosingWaitsForWorkOnOtherThreads) {
@@ -96,8 +96,8 @@ TEST_F(FileLogStorageTest, ClosingWaitsForWorkOnOtherThreads) {
 TEST_F(FileLogStorageTest, KeepsTermAndVote) {
   ASSERT_TRUE((**files).save_vote(7, 42));
   const auto loaded = reopen();
-  EXPECT_EQ(loaded->stored.term, 7u);
-  EXPECT_EQ(loaded->stored.vote, 42u);
+  EXPECT_EQ(loaded->state.term, 7u);
+  EXPECT_EQ(loaded->state.voted_for, 42u);
 }
 
 TEST_F(FileLogStorageTest, ReplacesEntriesFromTheMiddleOfAnOlderSegment) {
@@ -124,7 +124,7 @@ TEST_F(FileLogStorageTest, SnapshotRemovesOnlySegmentsBeforeTheKeptEntries) {
   EXPECT_EQ(first, 4u);
   const auto loaded = reopen();
   EXPECT_EQ(loaded->snapshot_reference, "reference");
-  EXPECT_EQ(loaded->stored.snapshot.members, members);
+  EXPECT_EQ(loaded->state.snapshot.members, members);
 }
 
 TEST_F(FileLogStorageTest, SnapshotOfTheLeaderReplacesTheLog) {
@@ -154,7 +154,7 @@ TEST_F(FileLogStorageTest, FindsADamagedHeaderInASegmentWhoseClosingWasInterrupt
   const TempDirectory other = TempDirectory::create().value();
   OpenSegment segment = OpenSegment::allocate(other.path(), 1).value();
   const Entry entry{.term = 2, .bytes = "sixteen bytes..."};
-  const BlockWrite write = segment.stage(1, {&entry, 1});
+  const BlockWrite write = segment.stage_entries(1, {&entry, 1});
   ASSERT_GT(::pwrite(write.fd, write.bytes.data(), write.bytes.size(), 0), 0);
   segment.commit_staged();
   const Path blocker = other.path() / "0000000000000001-0000000000000001";
@@ -169,7 +169,7 @@ TEST_F(FileLogStorageTest, FindsADamagedHeaderInASegmentWhoseClosingWasInterrupt
 TEST_F(FileLogStorageTest, ReadsAClosedSegmentThatStillHasItsZeros) {
   append({2});
   const auto before = terms();
-  std::filesystem::resize_file(directory.path() / "0000000000000002-0000000000000002", kSegmentSize);
+  std::filesystem::resize_file(directory.path() / "0000000000000002-0000000000000002", kSegmentBytes);
   EXPECT_EQ(terms(), before);
 }
 

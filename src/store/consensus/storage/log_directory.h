@@ -11,7 +11,7 @@
 
 namespace cc::consensus {
 
-// A random id for a data folder, greater than every make_placeholder_id().
+// A random id for a data folder, greater than every make_placeholder_member_id().
 MemberId generate_member_id();
 
 // The caller ensures that only one process uses the folder.

@@ -1,7 +1,7 @@
 // What RaftNode needs from a disk: term and vote, entries, and the reference to the newest snapshot. FileLogStorage is the
 // real one; the simulation has its own.
 //
-// All calls except probe() are on the log thread. After a failed append the owner closes the storage and opens a new
+// All calls except probe_disk() are on the log thread. After a failed append the owner closes the storage and opens a new
 // one.
 #pragma once
 
@@ -41,27 +41,27 @@ class LogStorage {
   virtual Result<> bootstrap(const MemberList& members) = 0;
   struct PersistentState {
     Term term = 0;
-    MemberId vote = 0;
+    MemberId voted_for = 0;
     SnapshotMetadata snapshot;
     Index first_index = 1;            // index of entries[0]; at most snapshot.index + 1
     std::deque<Entry> entries;  // they continue the snapshot, and may overlap it
   };
   struct LoadResult {
-    PersistentState stored;
+    PersistentState state;
     std::string snapshot_reference;  // the reference to the snapshot; empty if there is none
   };
   virtual Result<LoadResult> load() = 0;  // after recover(), and again after bootstrap(); before anything is written
   // Finishes the work that has begun, and drops the rest without a result. Delegate::on_storage_closed() follows.
   virtual void close() = 0;
 
-  virtual Result<> save_vote(Term term, MemberId vote) = 0;  // on disk when it returns
+  virtual Result<> save_vote(Term term, MemberId voted_for) = 0;  // on disk when it returns
   // An entry that is known to be committed, stored at the last change of members. 0: none.
   virtual Result<Index> read_commit_index() const = 0;
   virtual Result<> save_commit_index(Index index) = 0;  // on disk when it returns
   // Their bytes must stay valid until Delegate::on_appended(). requires: !is_appending(), and there is an entry
   virtual void append(std::vector<Entry> entries) = 0;
-  // The next append() replaces the entries from `from` on. requires: !is_appending()
-  virtual void truncate(Index from) = 0;
+  // The next append() replaces the entries from `from_index` on. requires: !is_appending()
+  virtual void truncate(Index from_index) = 0;
   // Then removes entries, but not the last `trailing_entries` that the snapshot covers. With keep == 0 it replaces the whole log.
   // requires: !is_saving_snapshot(); for keep == 0 also !is_appending(), and no append() until it is done
   virtual void save_snapshot(const SnapshotMetadata& metadata, std::string snapshot_reference, unsigned trailing_entries) = 0;
@@ -75,7 +75,7 @@ class LogStorage {
   virtual void poll() = 0;
 
   // One small write with one sync, to a file that nothing reads: its duration measures the disk. Any thread; it blocks.
-  virtual Result<> probe() const = 0;
+  virtual Result<> probe_disk() const = 0;
 
  protected:
   Delegate& delegate() const { return *delegate_; }

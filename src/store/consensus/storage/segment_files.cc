@@ -81,16 +81,16 @@ Result<> close_segment(const Path& path, int fd, std::size_t end, const ClosedSe
 
 // fallocate() would leave blocks that are marked as unwritten. The first write to each also changes metadata of the
 // file system, which takes longer than the write itself and is never asynchronous. PostgreSQL writes zeros, too.
-Result<OpenSegment> OpenSegment::allocate(const Path& directory, unsigned number) {
-  const Path path = directory / fmt::format("open-{}", number);
+Result<OpenSegment> OpenSegment::allocate(const Path& directory, unsigned segment_number) {
+  const Path path = directory / fmt::format("open-{}", segment_number);
   OpenSegment segment(path, UniqueFd(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)));
   const int fd = segment.file_.get();
   if (fd < 0) return disk_error(errors::RaftFileCreate{}, path, errno);
   ::fcntl(fd, F_SETFL, O_DIRECT);  // without support by the file system, writes go through the page cache
   segment.resize_buffer(kDefaultBufferBytes);
   const auto fill = [&]() -> Result<> {
-    for (std::size_t size = 0; size < kSegmentSize;) {
-      const std::size_t chunk_size = std::min(kDefaultBufferBytes, kSegmentSize - size);
+    for (std::size_t size = 0; size < kSegmentBytes;) {
+      const std::size_t chunk_size = std::min(kDefaultBufferBytes, kSegmentBytes - size);
       const ssize_t bytes_written = ::pwrite(fd, segment.buffer_.get(), chunk_size, static_cast<off_t>(size));
       if (bytes_written < 0 && errno != EINTR) return disk_error(errors::RaftFileAllocate{}, path, errno);
       if (bytes_written > 0) size += static_cast<std::size_t>(bytes_written);
@@ -116,27 +116,27 @@ void OpenSegment::resize_buffer(std::size_t size) {
 }
 
 bool OpenSegment::has_capacity_for(std::span<const Entry> entries) const {
-  return entry_count_ == 0 || end_offset_ + encoded_batch_size(entries) <= kSegmentSize;
+  return entry_count_ == 0 || end_offset_ + encoded_batch_size(entries) <= kSegmentBytes;
 }
 
-BlockWrite OpenSegment::stage(Index first_index, std::span<const Entry> entries) {
+BlockWrite OpenSegment::stage_entries(Index first_index, std::span<const Entry> entries) {
   const std::string header = entry_count_ == 0 ? encode_segment_header(first_index) : "";
   if (entry_count_ == 0) first_index_ = first_index;
-  staged_entries_ = entries.size();
-  staged_end_ = end_offset_ + header.size() + encoded_batch_size(entries);
+  staged_entry_count_ = entries.size();
+  staged_end_offset_ = end_offset_ + header.size() + encoded_batch_size(entries);
   const std::size_t offset = end_offset_ / kBlockBytes * kBlockBytes;
-  const std::size_t size = round_up_to_block(staged_end_) - offset;
+  const std::size_t size = round_up_to_block(staged_end_offset_) - offset;
   if (size > buffer_size_) resize_buffer(size);
   encode_batch(entries, std::ranges::copy(header, buffer_.get() + (end_offset_ - offset)).out);
-  std::fill(buffer_.get() + (staged_end_ - offset), buffer_.get() + size, '\0');
+  std::fill(buffer_.get() + (staged_end_offset_ - offset), buffer_.get() + size, '\0');
   return {.fd = file_.get(), .bytes = {buffer_.get(), size}, .offset = offset};
 }
 
 void OpenSegment::commit_staged() {
-  const std::size_t last_block = staged_end_ / kBlockBytes * kBlockBytes - end_offset_ / kBlockBytes * kBlockBytes;
-  std::memmove(buffer_.get(), buffer_.get() + last_block, staged_end_ % kBlockBytes);
-  entry_count_ += staged_entries_;
-  end_offset_ = staged_end_;
+  const std::size_t last_block = staged_end_offset_ / kBlockBytes * kBlockBytes - end_offset_ / kBlockBytes * kBlockBytes;
+  std::memmove(buffer_.get(), buffer_.get() + last_block, staged_end_offset_ % kBlockBytes);
+  entry_count_ += staged_entry_count_;
+  end_offset_ = staged_end_offset_;
 }
 
 Result<> OpenSegment::close() && {
@@ -159,7 +159,7 @@ Result<bool> close_open_segments(const Path& directory) {
     content = std::move(decoded);
   }
   if (content.trailing_bytes != 0) {
-    log.warn("dropped an unfinished write at the end of the log; nothing in it was acknowledged",
+    kLog.warn("dropped an unfinished write at the end of the log; nothing in it was acknowledged",
              {{"file", used->string()}, {"offset", content.end_offset}, {"bytes", content.trailing_bytes}});
   }
   for (const Path& path : list.open) {
@@ -215,11 +215,11 @@ Result<> write_first_segment(const Path& directory, const Entry& entry) {
   return write_file(ClosedSegment{1, 1}.path(directory), encode_segment_header(1) + batch, 0600);
 }
 
-Result<> truncate_segments(const Path& directory, Index from) {
+Result<> truncate_segments(const Path& directory, Index from_index) {
   TRY(const SegmentList list, list_segments(directory));
   for (const ClosedSegment& segment : list.closed | std::views::reverse) {
-    if (segment.last < from) break;
-    if (segment.first < from) return move_file(segment.path(directory), ClosedSegment{segment.first, from - 1}.path(directory));
+    if (segment.last < from_index) break;
+    if (segment.first < from_index) return move_file(segment.path(directory), ClosedSegment{segment.first, from_index - 1}.path(directory));
     TRYV(remove_segment(segment.path(directory)));
     TRYV(sync_directory(directory));
   }

@@ -29,11 +29,11 @@ struct BlockWrite {
 class OpenSegment {
  public:
   // Creates "open-<number>", filled with zeros. After an error the file does not exist.
-  static Result<OpenSegment> allocate(const Path& directory, unsigned number);
+  static Result<OpenSegment> allocate(const Path& directory, unsigned segment_number);
 
   bool has_capacity_for(std::span<const Entry> entries) const;
   // The write that appends these entries; valid until commit_staged(). `first_index`: the index of entries[0].
-  BlockWrite stage(Index first_index, std::span<const Entry> entries);
+  BlockWrite stage_entries(Index first_index, std::span<const Entry> entries);
   void commit_staged();  // the staged entries are on disk
   // Closes it after the last written entry. Removes it if there is none.
   Result<> close() &&;
@@ -49,7 +49,7 @@ class OpenSegment {
   UniqueFd file_;
   Index first_index_ = 0;
   std::size_t entry_count_ = 0, end_offset_ = 0;  // written
-  std::size_t staged_entries_ = 0, staged_end_ = 0;
+  std::size_t staged_entry_count_ = 0, staged_end_offset_ = 0;
   std::unique_ptr<char, FreeDeleter> buffer_;  // begins with the block that contains end_offset_
   std::size_t buffer_size_ = 0;
 };
@@ -68,8 +68,8 @@ Result<StoredEntries> load_segments(const Path& directory, const SnapshotMetadat
 
 // Writes a closed segment with the first entry of a log.
 Result<> write_first_segment(const Path& directory, const Entry& entry);
-// Removes the entries from `from` on. A crash leaves a prefix of the log. requires: no open segment has entries
-Result<> truncate_segments(const Path& directory, Index from);
+// Removes the entries from `from_index` on. A crash leaves a prefix of the log. requires: no open segment has entries
+Result<> truncate_segments(const Path& directory, Index from_index);
 // Removes the closed segments that have only entries before `index`.
 Result<> remove_segments_before(const Path& directory, Index index);
 

@@ -70,7 +70,7 @@ bool ends_inside_header(std::string_view bytes, std::size_t end) {
   // With a damaged count, these would be the data of a complete batch.
   for (; header.size() >= kEntryHeaderBytes; header.remove_prefix(kEntryHeaderBytes)) {
     const auto kind = get_little_endian<std::uint32_t>(header.substr(8));
-    if (kind == 0 || kind > std::to_underlying(EntryKind::members)) return false;
+    if (kind == 0 || kind > std::to_underlying(EntryKind::membership)) return false;
   }
   return true;
 }
@@ -81,7 +81,7 @@ bool is_torn_write(std::string_view bytes, std::size_t end) {
   const std::size_t used = size_without_zeros(bytes);
   if (size == 0 ? has_batch_after(bytes, end) : used > end + size) return false;
   const std::size_t last = size == 0 ? used : end + size;
-  const bool file_ends_inside = last > bytes.size() || (size == 0 && bytes.size() < kSegmentSize);
+  const bool file_ends_inside = last > bytes.size() || (size == 0 && bytes.size() < kSegmentBytes);
   if (file_ends_inside || (size == 0 && ends_inside_header(bytes, end))) return true;
   for (std::size_t sector = end / kSectorBytes * kSectorBytes; sector < last; sector += kSectorBytes) {
     const std::size_t from = std::max(sector, end);
@@ -125,8 +125,8 @@ void encode_batch(std::span<const Entry> entries, char* out) {
   put_little_endian(out + 4, crc32({data, next_data}));
 }
 
-SegmentContent decode_segment(std::string file) {
-  const auto owner = std::make_shared<const std::string>(std::move(file));
+SegmentContent decode_segment(std::string file_content) {
+  const auto owner = std::make_shared<const std::string>(std::move(file_content));
   const std::string_view bytes = *owner;
   SegmentContent content;
   const Index first_index = bytes.size() < kSegmentHeaderBytes ? 0 : get_little_endian<Index>(bytes.substr(8));
@@ -140,7 +140,7 @@ SegmentContent decode_segment(std::string file) {
         content.entries.push_back({.term = get_little_endian<Term>(batch.entry_headers),
                                    .kind = static_cast<EntryKind>(kind),
                                    .bytes = batch.data.substr(0, size),
-                                   .owner = owner});
+                                   .bytes_owner = owner});
         batch.data.remove_prefix(size);
       }
     }

@@ -19,7 +19,7 @@
 namespace cc::consensus {
 
 // Allocated in advance. Only a segment with a single batch can be larger.
-inline constexpr std::size_t kSegmentSize = 8u << 20;
+inline constexpr std::size_t kSegmentBytes = 8u << 20;
 
 std::string encode_segment_header(Index first_index);
 
@@ -34,6 +34,6 @@ struct SegmentContent {
   std::size_t trailing_bytes = 0;        // bytes from there to the last one that is not zero
   bool corrupt = false;        // an interrupted write does not explain the rest
 };
-SegmentContent decode_segment(std::string file);
+SegmentContent decode_segment(std::string file_content);
 
 }  // namespace cc::consensus

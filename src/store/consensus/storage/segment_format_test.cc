@@ -19,7 +19,7 @@ std::string segment_with_batch_at(std::size_t offset, std::size_t count) {
 }
 
 SegmentContent decode_allocated(std::string file) {
-  file.resize(kSegmentSize);
+  file.resize(kSegmentBytes);
   return decode_segment(std::move(file));
 }
 

@@ -76,46 +76,46 @@ struct Dialer::Attempt {
   ConnectionPurpose purpose;
   Hello hello;
   std::uint16_t port = 0;
-  std::map<asio::ip::address, ChannelResult> outcomes{};
+  std::map<asio::ip::address, DialResult> outcomes{};
 };
 
 Dialer::Dialer(asio::io_context& io, NodeSocketRegistry& node_sockets, const TlsContextPtr& tls, std::string secret,
                std::chrono::milliseconds timeout)
     : io_(io), node_sockets_(node_sockets), tls_(tls), secret_(std::move(secret)), timeout_(timeout) {}
 
-Task<Dialer::ChannelResult> Dialer::dial(DialTarget& target, ConnectionPurpose purpose, Hello hello) {
+Task<Dialer::DialResult> Dialer::dial(DialTarget& target, ConnectionPurpose purpose, Hello hello) {
   target.interrupted = false;
   const auto endpoint = parse_host_and_port(target.peer.address);
   if (!endpoint) co_return fail(Error(endpoint.error()).with_context(describe_peer(target.peer)));
   Attempt attempt{.target = target, .purpose = purpose, .hello = std::move(hello), .port = endpoint->port};
   const auto address = parse_ip_address(endpoint->host);
-  Task<ChannelResult> dialing = address ? try_address(attempt, *address) : dial_by_name(attempt, endpoint->host);
-  ChannelResult channel = co_await std::move(dialing);
+  Task<DialResult> dialing = address ? try_address(attempt, *address) : dial_by_name(attempt, endpoint->host);
+  DialResult channel = co_await std::move(dialing);
   if (!channel) co_return fail(std::move(channel).error().with_context(describe_peer(target.peer)));
   co_return channel;
 }
 
 // Any machine can be at a guessed address, so a failure there says nothing about the node.
-Task<Dialer::ChannelResult> Dialer::dial_by_name(Attempt& attempt, std::string host) {
+Task<Dialer::DialResult> Dialer::dial_by_name(Attempt& attempt, std::string host) {
   DialTarget& target = attempt.target;
   const auto outcome_at = [&](const asio::ip::address& address) { return std::move(attempt.outcomes.at(address)); };
   if (co_await try_addresses(attempt, target.candidate_ips)) co_return outcome_at(target.current_ip);
   const auto resolved = co_await resolve(target, host);
   if (co_await try_addresses(attempt, resolved.value_or(IpAddresses{}))) co_return outcome_at(target.current_ip);
-  if (const std::string service(headless_service_name(host)); target.search_service && !service.empty()) {
+  if (const std::string service(headless_service_name(host)); target.try_headless_service && !service.empty()) {
     const auto pods = co_await resolve(target, service);
     if (co_await try_addresses(attempt, pods.value_or(IpAddresses{}))) co_return outcome_at(target.current_ip);
   }
   if (!resolved) co_return fail(resolved.error());
   if (target.interrupted) co_return fail(errors::PeerConnectionClosedHere{});
   const auto responsive = std::ranges::find_if(*resolved, [&](const asio::ip::address& address) {
-    const ChannelResult& outcome = attempt.outcomes.at(address);
+    const DialResult& outcome = attempt.outcomes.at(address);
     return outcome || (outcome.error().code != Code::unavailable && outcome.error().code != Code::timeout);
   });
-  ChannelResult outcome = outcome_at(responsive != resolved->end() ? *responsive : resolved->front());
+  DialResult outcome = outcome_at(responsive != resolved->end() ? *responsive : resolved->front());
   // Pods get the addresses of earlier pods. That is no refusal, after which the caller would pause.
-  if (outcome && (*outcome)->peer_hello().info.node != target.peer.id && !headless_service_name(host).empty())
-    co_return fail(errors::PeerNameHasOldAddress{.found = (*outcome)->peer_hello().info.node.text()});
+  if (outcome && (*outcome)->peer_hello().node_info.node_id != target.peer.id && !headless_service_name(host).empty())
+    co_return fail(errors::PeerNameHasOldAddress{.found = (*outcome)->peer_hello().node_info.node_id.text()});
   co_return outcome;
 }
 
@@ -124,16 +124,16 @@ Task<bool> Dialer::try_addresses(Attempt& attempt, IpAddresses addresses) {
   for (const asio::ip::address& address : addresses) {
     if (attempt.target.interrupted) break;
     if (attempt.outcomes.contains(address)) continue;
-    ChannelResult channel = co_await try_address(attempt, address);
+    DialResult channel = co_await try_address(attempt, address);
     const bool accepts =
-        channel && !(*channel)->peer_hello().rejection && (*channel)->peer_hello().info.node == attempt.target.peer.id;
+        channel && !(*channel)->peer_hello().rejection && (*channel)->peer_hello().node_info.node_id == attempt.target.peer.id;
     attempt.outcomes.emplace(address, std::move(channel));
     if (accepts) co_return true;
   }
   co_return false;
 }
 
-Task<Dialer::ChannelResult> Dialer::try_address(Attempt& attempt, asio::ip::address address) {
+Task<Dialer::DialResult> Dialer::try_address(Attempt& attempt, asio::ip::address address) {
   DialTarget& target = attempt.target;
   auto node_socket = std::make_unique<NodeSocket>(io_, node_sockets_, tls_);
   target.current_ip = address;
@@ -158,7 +158,7 @@ Task<Result<IpAddresses>> Dialer::resolve(DialTarget& target, std::string host) 
   const SteadyTime deadline = SteadyTime::clock::now() + timeout_;
   asio::steady_timer timer(io_);
   while (!target.interrupted && SteadyTime::clock::now() < deadline) {
-    auto& lookup = target.lookups[host];
+    auto& lookup = target.dns_lookups_by_host[host];
     if (!lookup.valid()) lookup = start_lookup(host);
     timer.expires_after(kLookupCheckInterval);
     error_code ignored;

@@ -21,25 +21,25 @@ using IpAddresses = std::vector<asio::ip::address>;
 
 // A node to connect to. Must exist until dial() has ended.
 struct DialTarget {
-  explicit DialTarget(Peer peer_) : peer(std::move(peer_)) {}
+  explicit DialTarget(Peer target_peer) : peer(std::move(target_peer)) {}
   void cancel_dial();  // ends a running dial() now
 
   const Peer peer;
   // Set by the caller; used only if the node has a host name:
   IpAddresses candidate_ips;            // where it may be; tried before its name is resolved
-  bool search_service = false;  // last, try all addresses of headless_service_name()
+  bool try_headless_service = false;  // last, try all addresses of headless_service_name()
   bool interrupted = false;       // the running dial() tries no further address
 
   // Set by dial():
   asio::ip::address current_ip;  // the current or last address
   NodeSocket* node_socket = nullptr;
   bool in_handshake = false;                                        // the running dial() has its TCP connection
-  std::map<std::string, std::future<Result<IpAddresses>>> lookups;  // unfinished ones, by host name
+  std::map<std::string, std::future<Result<IpAddresses>>> dns_lookups_by_host;  // unfinished ones, by host name
 };
 
 class Dialer {
  public:
-  using ChannelResult = Result<std::unique_ptr<SecureChannel>>;
+  using DialResult = Result<std::unique_ptr<SecureChannel>>;
 
   // `tls` may be replaced later. All references must stay valid.
   Dialer(asio::io_context& io, NodeSocketRegistry& node_sockets, const TlsContextPtr& tls, std::string secret,
@@ -48,14 +48,14 @@ class Dialer {
   // Tries one address after the other, until the node accepts. Otherwise returns the outcome at an address of its name,
   // which may be a channel with a refusal or to another node. unavailable, timeout: the node was not reached. Other
   // errors: the node rejects this one. Messages are whole sentences.
-  Task<ChannelResult> dial(DialTarget& target, ConnectionPurpose purpose, Hello hello);
+  Task<DialResult> dial(DialTarget& target, ConnectionPurpose purpose, Hello hello);
 
  private:
   struct Attempt;
 
-  Task<ChannelResult> dial_by_name(Attempt& attempt, std::string host);
+  Task<DialResult> dial_by_name(Attempt& attempt, std::string host);
   Task<bool> try_addresses(Attempt& attempt, IpAddresses addresses);
-  Task<ChannelResult> try_address(Attempt& attempt, asio::ip::address address);
+  Task<DialResult> try_address(Attempt& attempt, asio::ip::address address);
   Task<Result<IpAddresses>> resolve(DialTarget& target, std::string host);
 
   asio::io_context& io_;

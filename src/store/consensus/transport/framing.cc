@@ -31,11 +31,11 @@ peer::Error rejection_to_wire(const Error& error) {
     shortened.reason = error.reason;
     shortened.values = error.values;
   }
-  return to_wire(shortened);
+  return to_proto(shortened);
 }
 
 Error rejection_from_wire(const peer::Error& in) {
-  Error error = from_wire(in);
+  Error error = from_proto(in);
   std::string message = escape_unprintable(error.message, kMaxReasonLength);
   if (message != error.message) return {error.code, std::move(message)};
   return error;
@@ -86,9 +86,9 @@ Result<std::optional<Record>> RecordReader::next() {
 }
 
 std::string encode(const Hello& hello) {
-  const NodeInfo& info = hello.info;
+  const NodeInfo& info = hello.node_info;
   peer::Hello out;
-  out.set_node(info.node.text());
+  out.set_node(info.node_id.text());
   out.set_member_id(info.member_id);
   out.set_restore_id(info.restore_id);
   out.set_address(info.address);
@@ -97,24 +97,24 @@ std::string encode(const Hello& hello) {
   out.set_bootstrapped(info.bootstrapped);
   out.set_initial_members(info.initial_members);
   out.mutable_initial_member_ids()->Add(info.initial_member_ids.begin(), info.initial_member_ids.end());
-  out.set_supported_version(info.versions.supported);
-  out.set_active_version(info.versions.active);
+  out.set_supported_version(info.command_versions.supported);
+  out.set_active_version(info.command_versions.active);
   out.set_settings_id(info.encryption_public_key);
   out.set_missing_state(info.missing_state);
   out.set_first_index(info.first_index);
-  if (info.join_as) out.set_join_as(info.join_as == Membership::voter ? peer::Hello::VOTER : peer::Hello::OBSERVER);
+  if (info.join_as) out.set_join_as(info.join_as == MemberType::voter ? peer::Hello::VOTER : peer::Hello::OBSERVER);
   out.set_restoring(info.restoring);
   out.set_observer_only(info.observer_only);
-  if (info.survivor) {
-    out.mutable_survivor()->set_is_voter(info.survivor->is_voter);
-    out.mutable_survivor()->set_term(info.survivor->last_entry.term);
-    out.mutable_survivor()->set_index(info.survivor->last_entry.index);
+  if (info.survivor_info) {
+    out.mutable_survivor()->set_is_voter(info.survivor_info->is_voter);
+    out.mutable_survivor()->set_term(info.survivor_info->last_entry.term);
+    out.mutable_survivor()->set_index(info.survivor_info->last_entry.index);
   }
   out.set_process_id(hello.process_id);
   out.set_is_configured_peer(hello.is_configured_peer);
   if (hello.rejection) *out.mutable_rejection() = rejection_to_wire(*hello.rejection);
   out.set_target_node(hello.target_node.text());
-  for (const auto& [node, ip] : hello.addresses) {
+  for (const auto& [node, ip] : hello.peer_ips) {
     peer::Hello::Address& address = *out.add_addresses();
     address.set_node(node.text());
     address.set_ip(ip);
@@ -124,11 +124,11 @@ std::string encode(const Hello& hello) {
 
 Result<Hello> decode_hello(std::string_view bytes) {
   constexpr std::string_view kSubject = "the other node's id";
-  const auto in = parse_as<peer::Hello>(bytes);
+  const auto in = parse_proto<peer::Hello>(bytes);
   // A zero would end the address in the list of members.
   if (!in || in->node().empty() || in->address().contains('\0')) return unknown_format_error(errors::PeerHello{});
   TRYV(validate_site_name(in->site()));
-  Hello hello{.info = {.member_id = in->member_id(),
+  Hello hello{.node_info = {.member_id = in->member_id(),
                        .restore_id = in->restore_id(),
                        .address = in->address(),
                        .site = in->site(),
@@ -136,7 +136,7 @@ Result<Hello> decode_hello(std::string_view bytes) {
                        .bootstrapped = in->bootstrapped(),
                        .initial_members = in->initial_members(),
                        .initial_member_ids = {in->initial_member_ids().begin(), in->initial_member_ids().end()},
-                       .versions = {.supported = in->supported_version(), .active = in->active_version()},
+                       .command_versions = {.supported = in->supported_version(), .active = in->active_version()},
                        .encryption_public_key = in->settings_id(),
                        .missing_state = in->missing_state(),
                        .first_index = in->first_index(),
@@ -144,12 +144,12 @@ Result<Hello> decode_hello(std::string_view bytes) {
                        .observer_only = in->observer_only()},
               .process_id = in->process_id(),
               .is_configured_peer = in->is_configured_peer()};
-  TRY(hello.info.node, NodeId::parse(in->node(), kSubject));
-  if (in->join_as() == peer::Hello::VOTER) hello.info.join_as = Membership::voter;
-  if (in->join_as() == peer::Hello::OBSERVER) hello.info.join_as = Membership::observer;
+  TRY(hello.node_info.node_id, NodeId::parse(in->node(), kSubject));
+  if (in->join_as() == peer::Hello::VOTER) hello.node_info.join_as = MemberType::voter;
+  if (in->join_as() == peer::Hello::OBSERVER) hello.node_info.join_as = MemberType::observer;
   if (in->has_survivor()) {
     const peer::Hello::Survivor& survivor = in->survivor();
-    hello.info.survivor = SurvivorInfo{.is_voter = survivor.is_voter(), .last_entry = {.term = survivor.term(), .index = survivor.index()}};
+    hello.node_info.survivor_info = SurvivorInfo{.is_voter = survivor.is_voter(), .last_entry = {.term = survivor.term(), .index = survivor.index()}};
   }
   if (in->has_rejection()) hello.rejection = rejection_from_wire(in->rejection());
   if (!in->target_node().empty()) {
@@ -157,7 +157,7 @@ Result<Hello> decode_hello(std::string_view bytes) {
   }
   for (const peer::Hello::Address& address : in->addresses()) {
     TRY(const NodeId node, NodeId::parse(address.node(), kSubject));
-    hello.addresses[node] = address.ip();
+    hello.peer_ips[node] = address.ip();
   }
   return hello;
 }
@@ -167,7 +167,7 @@ std::string encode(const Error& error) {
 }
 
 Result<Error> decode_error(std::string_view bytes) {
-  const auto in = parse_as<peer::Error>(bytes);
+  const auto in = parse_proto<peer::Error>(bytes);
   if (!in || in->code().empty()) return unknown_format_error(errors::PeerRefusal{});
   return rejection_from_wire(*in);
 }

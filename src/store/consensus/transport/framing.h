@@ -48,7 +48,7 @@ void append_record(RecordType type, std::string_view content, std::string& out);
 class RecordReader {
  public:
   // Append received data here.
-  std::string& input() { return input_; }
+  std::string& input_buffer() { return input_; }
   // The next complete record; corruption when the stream is invalid or a record is too long.
   Result<std::optional<Record>> next();
   // After next() has returned no record: whether a part of a message has arrived.
@@ -63,13 +63,13 @@ class RecordReader {
 
 // The first record of each side, repeated when its content changes.
 struct Hello {
-  NodeInfo info;
+  NodeInfo node_info;
   std::string process_id;          // random id of this process: distinguishes two processes with one node id
   bool is_configured_peer = false;           // this node was configured to connect to the other one
   std::optional<Error> rejection;  // this node has read the other's hello, and rejects it
   NodeId target_node{};                   // the node for which the connection is meant; empty: unknown
   // The IP addresses at which this node is connected to nodes that have host names; kMaxReportedAddresses at most.
-  std::map<NodeId, std::string> addresses{};
+  std::map<NodeId, std::string> peer_ips{};
 };
 inline constexpr std::size_t kMaxReportedAddresses = 32;  // so that a hello fits into a record
 

@@ -22,7 +22,7 @@ TEST(Records, AreParsedFromAStreamSplitAtAnyByte) {
     RecordReader reader;
     std::vector<std::string> decoded;
     for (std::size_t at = 0; at < stream.size(); at += step) {
-      reader.input() += stream.substr(at, step);
+      reader.input_buffer() += stream.substr(at, step);
       for (;;) {
         auto record = reader.next();
         ASSERT_TRUE(record);
@@ -38,7 +38,7 @@ TEST(Records, AreParsedFromAStreamSplitAtAnyByte) {
 TEST(Records, AreRejectedEarlyIfInvalidOrTooLong) {
   const auto rejected = [](std::string_view stream) {
     RecordReader reader;
-    reader.input() = stream;
+    reader.input_buffer() = stream;
     const auto record = reader.next();
     return !record && record.error().code == Code::corruption;
   };
@@ -57,7 +57,7 @@ TEST(Records, AreRejectedEarlyIfInvalidOrTooLong) {
 }
 
 TEST(Hello, RoundTripsAllNodeInformation) {
-  const Hello sent_hello{.info = {.node = NodeId::from_unchecked("node-a"),
+  const Hello sent_hello{.node_info = {.node_id = NodeId::from_unchecked("node-a"),
                             .member_id = ~0ull,
                             .restore_id = 3,
                             .address = "[::1]:7848",
@@ -66,38 +66,38 @@ TEST(Hello, RoundTripsAllNodeInformation) {
                             .bootstrapped = true,
                             .initial_members = "1,2",
                             .initial_member_ids = {4, 0},
-                            .versions = {.supported = 7, .active = 5},
+                            .command_versions = {.supported = 7, .active = 5},
                             .encryption_public_key = "s",
                             .missing_state = true,
                             .first_index = 17,
-                            .join_as = Membership::observer,
+                            .join_as = MemberType::observer,
                             .restoring = true,
-                            .survivor = SurvivorInfo{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
+                            .survivor_info = SurvivorInfo{.is_voter = true, .last_entry = {.term = 8, .index = 9}}},
                    .process_id = "abc",
                    .is_configured_peer = true,
                    .rejection = Error{Code::conflict, "node 2 is taken"},
                    .target_node = 2,
-                   .addresses = {{3, "10.0.0.3"}}};
+                   .peer_ips = {{3, "10.0.0.3"}}};
   const auto decoded = decode_hello(encode(sent_hello));
   ASSERT_TRUE(decoded);
-  EXPECT_EQ(decoded->info.node, sent_hello.info.node);
-  EXPECT_EQ(decoded->info.member_id, sent_hello.info.member_id);
-  EXPECT_EQ(decoded->info.address, sent_hello.info.address);
-  EXPECT_EQ(decoded->info.cluster_id, sent_hello.info.cluster_id);
-  EXPECT_TRUE(decoded->info.bootstrapped);
-  EXPECT_EQ(decoded->info.versions, (StateMachine::CommandVersions{.supported = 7, .active = 5}));
-  EXPECT_TRUE(decoded->info.missing_state);
-  EXPECT_EQ(decoded->info.first_index, 17u);
-  EXPECT_EQ(decoded->info.restore_id, 3u);
-  EXPECT_EQ(decoded->info.site, "east");
-  EXPECT_EQ(decoded->info.initial_members, "1,2");
-  EXPECT_EQ(decoded->info.initial_member_ids, sent_hello.info.initial_member_ids);
-  EXPECT_EQ(decoded->info.encryption_public_key, "s");
-  EXPECT_EQ(decoded->info.join_as, Membership::observer);
-  EXPECT_TRUE(decoded->info.restoring);
-  EXPECT_EQ(decoded->info.survivor, sent_hello.info.survivor);
+  EXPECT_EQ(decoded->node_info.node_id, sent_hello.node_info.node_id);
+  EXPECT_EQ(decoded->node_info.member_id, sent_hello.node_info.member_id);
+  EXPECT_EQ(decoded->node_info.address, sent_hello.node_info.address);
+  EXPECT_EQ(decoded->node_info.cluster_id, sent_hello.node_info.cluster_id);
+  EXPECT_TRUE(decoded->node_info.bootstrapped);
+  EXPECT_EQ(decoded->node_info.command_versions, (StateMachine::CommandVersions{.supported = 7, .active = 5}));
+  EXPECT_TRUE(decoded->node_info.missing_state);
+  EXPECT_EQ(decoded->node_info.first_index, 17u);
+  EXPECT_EQ(decoded->node_info.restore_id, 3u);
+  EXPECT_EQ(decoded->node_info.site, "east");
+  EXPECT_EQ(decoded->node_info.initial_members, "1,2");
+  EXPECT_EQ(decoded->node_info.initial_member_ids, sent_hello.node_info.initial_member_ids);
+  EXPECT_EQ(decoded->node_info.encryption_public_key, "s");
+  EXPECT_EQ(decoded->node_info.join_as, MemberType::observer);
+  EXPECT_TRUE(decoded->node_info.restoring);
+  EXPECT_EQ(decoded->node_info.survivor_info, sent_hello.node_info.survivor_info);
   EXPECT_EQ(decoded->target_node, 2);
-  EXPECT_EQ(decoded->addresses, sent_hello.addresses);
+  EXPECT_EQ(decoded->peer_ips, sent_hello.peer_ips);
   EXPECT_EQ(decoded->process_id, "abc");
   EXPECT_TRUE(decoded->is_configured_peer);
   ASSERT_TRUE(decoded->rejection);
@@ -112,22 +112,22 @@ TEST(Hello, IgnoresFieldsAndValuesOfALaterRelease) {
   later.set_join_as(static_cast<peer::Hello::JoinAs>(9));
   const auto decoded = decode_hello(later.SerializeAsString() + unknown);
   ASSERT_TRUE(decoded);
-  EXPECT_EQ(encode(*decoded), encode(Hello{.info = {.node = 2}}));
+  EXPECT_EQ(encode(*decoded), encode(Hello{.node_info = {.node_id = 2}}));
   EXPECT_EQ(decode_error(encode(Error{Code::conflict, "taken"}) + unknown).value().message, "taken");
 }
 
 TEST(Hello, RejectsInvalidContents) {
   EXPECT_FALSE(decode_hello(""));
   EXPECT_FALSE(decode_hello(R"({"node":"1"})"));
-  EXPECT_FALSE(decode_hello(encode(Hello{.info = {.address = "without a node"}})));
-  EXPECT_FALSE(decode_hello(encode(Hello{.info = {.node = 1, .address = std::string("a\0b", 3)}})));
-  EXPECT_FALSE(decode_hello(encode(Hello{.info = {.node = 1, .site = "a b"}})));
+  EXPECT_FALSE(decode_hello(encode(Hello{.node_info = {.address = "without a node"}})));
+  EXPECT_FALSE(decode_hello(encode(Hello{.node_info = {.node_id = 1, .address = std::string("a\0b", 3)}})));
+  EXPECT_FALSE(decode_hello(encode(Hello{.node_info = {.node_id = 1, .site = "a b"}})));
   EXPECT_FALSE(decode_error(""));
 }
 
 TEST(Rejection, CannotInjectLogLines) {
   const Error forged{Code::conflict, "a\nb\x1b[2J" + std::string(5000, 'x')};
-  const auto decoded = decode_error(to_wire(forged).SerializeAsString());
+  const auto decoded = decode_error(to_proto(forged).SerializeAsString());
   ASSERT_TRUE(decoded);
   EXPECT_THAT(decoded->message, HasSubstr("a\\x0Ab\\x1B[2J"));
   EXPECT_LT(decoded->message.size(), 1100u);

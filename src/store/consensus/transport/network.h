@@ -40,7 +40,7 @@ struct SurvivorInfo {
 
 // The data that a node reports about itself on each connection.
 struct NodeInfo {
-  NodeId node;
+  NodeId node_id;
   MemberId member_id = 0;  // member id of its data folder
   // Distinguishes folders that were restored from the same backup, and so have the same member id; 0: not restored.
   std::uint64_t restore_id = 0;
@@ -51,13 +51,13 @@ struct NodeInfo {
   // Before a group is formed: its initial members, and the ids of their data folders as far as known to this node.
   std::string initial_members;
   std::vector<MemberId> initial_member_ids;
-  StateMachine::CommandVersions versions;
+  StateMachine::CommandVersions command_versions;
   std::string encryption_public_key;              // Options::encryption_public_key
   bool missing_state = false;             // RaftNode::missing_state()
   Index first_index = 0;                // of its log, while it lacks the state; otherwise 0
-  std::optional<Membership> join_as{};  // Options::join_as, until it has the log of a group
+  std::optional<MemberType> join_as{};  // Options::join_as, until it has the log of a group
   bool restoring = false;                // Options::restore, likewise
-  std::optional<SurvivorInfo> survivor{};   // set while it sees that the majority is lost
+  std::optional<SurvivorInfo> survivor_info{};   // set while it sees that the majority is lost
   bool observer_only = false;           // Options::observer_only, or the receiver sees OU=observer in its certificate
 };
 
@@ -97,10 +97,10 @@ class Network {
   // keep one to this node: these are always connected in both directions. This node itself may be in the list.
   virtual void set_peers(std::vector<Peer> peers) = 0;
   // Any thread. Sets the data about this node; connected nodes get it.
-  virtual void set_local_info(NodeInfo self) = 0;
+  virtual void set_local_info(NodeInfo info) = 0;
   // Any thread. Closes the connections with a node and sends the reason: Receiver::on_rejected() is called there. The node
   // tries again.
-  virtual void reject(NodeId node, Error error) = 0;
+  virtual void reject_peer(NodeId node, Error error) = 0;
   // Any thread; cheap, does not block. The message is dropped when the node is not connected, or its queue is full
   // (send_queues.h). At most 160 MiB.
   virtual void send(NodeId to, std::string message) = 0;
@@ -124,13 +124,13 @@ struct NetworkOptions {
   // A node that neither acknowledges nor sends data for this time is disconnected. Also the limit for connecting.
   std::chrono::milliseconds timeout{1000};
   SynchronizedClock* clock = nullptr;  // is told the clocks of the connected nodes; null: they are not compared
-  Path addresses_file{};        // see peer_address_cache.h; empty: none
+  Path address_cache_file{};        // see peer_address_cache.h; empty: none
   // If `listen_address` has a host name that does not resolve to this machine, listen on all addresses instead of failing.
   bool allow_wildcard_fallback = false;
 };
 
 // Over TCP, on its own thread. Listens immediately: unavailable when the address cannot be used, invalid_argument for
 // an invalid TLS file or an empty secret. `receiver` must outlive the network.
-Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo self, Network::Receiver& receiver);
+Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info, Network::Receiver& receiver);
 
 }  // namespace cc::consensus

@@ -10,7 +10,7 @@ struct AddressesTest : NetworkFixture {
   // It listens on 127.0.0.1, and tells the others a name that does not resolve.
   std::unique_ptr<TestNode> unknown_to_dns(NodeId id) {
     NetworkOptions with = options();
-    with.addresses_file = temp_dir.path() / ("addresses-" + id.text());
+    with.address_cache_file = temp_dir.path() / ("addresses-" + id.text());
     auto result = make_node(id, with);
     std::string& address = result->info.address;
     address = "node.invalid" + address.substr(address.find(':'));
@@ -30,14 +30,14 @@ TEST_F(AddressesTest, NodeIsDialedWhereItConnectsFrom) {
 
 TEST_F(AddressesTest, NodeFindsTheOthersAfterARestart) {
   const auto node1 = make_node(1), moved = unknown_to_dns(2);
-  node1->options().addresses_file = temp_dir.path() / "addresses";
+  node1->options().address_cache_file = temp_dir.path() / "addresses";
   start_and_connect(*node1, *moved);
   ASSERT_TRUE(are_connected(*node1, *moved));
   (*moved)->set_peers({});  // it cannot find the other one any more
   node1->stop();
   node1->start();
   (*node1)->set_peers({moved->peer()});
-  EXPECT_TRUE(moved->wait_for_message(*node1, "back"));
+  EXPECT_TRUE(moved->send_until_received(*node1, "back"));
 }
 
 TEST_F(AddressesTest, NodesThatHaveBothMovedFindEachOtherThroughAThird) {
@@ -52,7 +52,7 @@ TEST_F(AddressesTest, SnapshotIsFetchedFromANodeThatHasMoved) {
   start_and_connect(*node1, *moved);
   ASSERT_TRUE(are_connected(*node1, *moved));
   ASSERT_TRUE(write_file(temp_dir.path() / "1", "content"));
-  EXPECT_TRUE(node1->fetch(moved->peer(), "1", temp_dir.path() / "fetched"));
+  EXPECT_TRUE(node1->fetch_file(moved->peer(), "1", temp_dir.path() / "fetched"));
 }
 
 TEST_F(AddressesTest, NodeAtTheOldAddressOfAnotherKeepsItsConnections) {
@@ -61,7 +61,7 @@ TEST_F(AddressesTest, NodeAtTheOldAddressOfAnotherKeepsItsConnections) {
   ASSERT_TRUE(are_connected(*node1, *node2));
   (*node1)->set_peers({node2->peer(), {3, node2->peer().address}});
   EXPECT_EQ(node1->wait_for_rejection().second.code, Code::not_found);
-  EXPECT_TRUE(node2->wait_for_message(*node1, "afterwards"));
+  EXPECT_TRUE(node2->send_until_received(*node1, "afterwards"));
   EXPECT_EQ(node1->with_lock([&] { return node1->disconnect_counts[2]; }), 0);
 }
 
@@ -83,7 +83,7 @@ TEST_F(AddressesTest, StoredAddressesHoldForOneNameAndAShortTime) {
   PeerAddressCache(file).update(peer, address);
   EXPECT_TRUE(PeerAddressCache(file).find(peer) == address);
   EXPECT_FALSE(PeerAddressCache(file).find({1, "b.example:7848"}));
-  std::filesystem::last_write_time(file, std::filesystem::last_write_time(file) - 2 * PeerAddressCache::kFileLifetime);
+  std::filesystem::last_write_time(file, std::filesystem::last_write_time(file) - 2 * PeerAddressCache::kMaxFileAge);
   EXPECT_FALSE(PeerAddressCache(file).find(peer));
 }
 

@@ -27,7 +27,7 @@ class TestNode final : public Network::Receiver {
  public:
   TestNode(NodeId id, std::string address, NetworkOptions options) : options_(std::move(options)) {
     options_.listen_address = address;
-    info = {.node = id, .address = std::move(address), .versions = {.supported = 1, .active = 1}};
+    info = {.node_id = id, .address = std::move(address), .command_versions = {.supported = 1, .active = 1}};
   }
   ~TestNode() override { stop(); }
 
@@ -37,8 +37,8 @@ class TestNode final : public Network::Receiver {
     network = *std::move(listening);
   }
   void stop() { network.reset(); }
-  Peer peer() const { return {info.node, info.address}; }
-  NodeId id() const { return info.node; }
+  Peer peer() const { return {info.node_id, info.address}; }
+  NodeId id() const { return info.node_id; }
   Network* operator->() { return network.get(); }
   NetworkOptions& options() { return options_; }
 
@@ -51,7 +51,7 @@ class TestNode final : public Network::Receiver {
   void on_hello(const NodeInfo& other) override {
     update([&] {
       hellos.push_back(other);
-      ++hello_counts[other.node];
+      ++hello_counts[other.node_id];
     });
   }
   void on_disconnected(NodeId node) override {
@@ -81,20 +81,20 @@ class TestNode final : public Network::Receiver {
     return function();
   }
   // Waits for a message with this text, which the other node repeats until then.
-  bool wait_for_message(TestNode& other, const std::string& text) {
+  bool send_until_received(TestNode& sender, const std::string& text) {
     for (int i = 0; i < 6000; ++i) {
-      other->send(id(), text);
+      sender->send(id(), text);
       std::unique_lock lock(mutex);
-      if (changed.wait_for(lock, milliseconds(10), [&] { return has_message(other.id(), text); })) return true;
+      if (changed.wait_for(lock, milliseconds(10), [&] { return has_message(sender.id(), text); })) return true;
     }
     return false;
   }
   // The same for a large text. It is only repeated if it was lost: a short message that was sent later has arrived.
-  bool wait_for_large_message(TestNode& other, const std::string& text) {
+  bool send_large_until_received(TestNode& sender, const std::string& text) {
     for (int attempt = 0; attempt < 100; ++attempt) {
-      other->send(id(), text);
-      if (!wait_for_message(other, "after attempt " + std::to_string(attempt))) return false;
-      if (with_lock([&] { return has_message(other.id(), text); })) return true;
+      sender->send(id(), text);
+      if (!send_until_received(sender, "after attempt " + std::to_string(attempt))) return false;
+      if (with_lock([&] { return has_message(sender.id(), text); })) return true;
     }
     return false;
   }
@@ -115,7 +115,7 @@ class TestNode final : public Network::Receiver {
     const auto found = messages.find(from);
     return found != messages.end() && std::ranges::find(found->second, text) != found->second.end();
   }
-  Result<> fetch(const Peer& from, std::string name, const Path& destination) {
+  Result<> fetch_file(const Peer& from, std::string name, const Path& destination) {
     std::promise<Result<>> done;
     network->fetch_file(from, std::move(name), destination, [&](Result<> result) { done.set_value(std::move(result)); });
     return done.get_future().get();
@@ -164,7 +164,7 @@ class NetworkFixture : public testing::Test {
     b.start();
     connect(a, b);
   }
-  static bool are_connected(TestNode& a, TestNode& b) { return a.wait_for_message(b, "hello") && b.wait_for_message(a, "hello"); }
+  static bool are_connected(TestNode& a, TestNode& b) { return a.send_until_received(b, "hello") && b.send_until_received(a, "hello"); }
 
   TempDirectory temp_dir;
 };

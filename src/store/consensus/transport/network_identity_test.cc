@@ -10,7 +10,7 @@ using ::testing::HasSubstr;
 
 struct IdentityTest : NetworkFixture {
   std::unique_ptr<TestNode> make_twin(const TestNode& node) {
-    return std::make_unique<TestNode>(node.info.node, reserve_loopback_endpoint(), options());
+    return std::make_unique<TestNode>(node.info.node_id, reserve_loopback_endpoint(), options());
   }
 };
 
@@ -96,7 +96,7 @@ TEST_F(IdentityTest, IdOfAStoppedNodeCanBeUsedAgain) {
   node2->stop();
   next->start();
   (*next)->set_peers({node1->peer()});
-  EXPECT_TRUE(node1->wait_for_message(*next, "here"));
+  EXPECT_TRUE(node1->send_until_received(*next, "here"));
   EXPECT_TRUE(next->with_lock([&] { return next->rejections.empty(); }));
 }
 
@@ -104,7 +104,7 @@ TEST_F(IdentityTest, IdOfAStoppedNodeCanBeUsedAgain) {
 TEST_F(IdentityTest, IdOfASilentNodeCanBeUsedAgain) {
   const auto node1 = make_node(1), node2 = make_node(2), next = make_twin(*node2);
   const std::string between = reserve_loopback_endpoint(), back = reserve_loopback_endpoint();
-  Proxy outbound(between, node1->peer().address), inbound(back, node2->peer().address);
+  InterceptingProxy outbound(between, node1->peer().address), inbound(back, node2->peer().address);
   node2->info.address = back;
   node1->start();
   node2->start();
@@ -113,7 +113,7 @@ TEST_F(IdentityTest, IdOfASilentNodeCanBeUsedAgain) {
   outbound.paused = inbound.paused = true;
   next->start();
   (*next)->set_peers({node1->peer()});
-  EXPECT_TRUE(node1->wait_for_message(*next, "here"));
+  EXPECT_TRUE(node1->send_until_received(*next, "here"));
   EXPECT_TRUE(next->with_lock([&] { return next->rejections.empty(); }));
 }
 

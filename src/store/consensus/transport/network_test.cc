@@ -54,7 +54,7 @@ TEST_F(NetworkTest, DoesNotReportShortMessagesAsArriving) {
   const auto node1 = make_node(1), node2 = make_node(2);
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
-  ASSERT_TRUE(node2->wait_for_message(*node1, "short"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "short"));
   EXPECT_TRUE(node2->with_lock([&] { return node2->partial_message_counts.empty(); }));
 }
 
@@ -66,12 +66,12 @@ TEST_F(NetworkTest, ReportsALongMessageWhileItArrivesOverAThinLink) {
   node2->start();
   std::atomic<bool> thin = false;
   const std::string between = reserve_loopback_endpoint();
-  const Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string&) {
+  const InterceptingProxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string&) {
     if (thin && from_dialer) std::this_thread::sleep_for(milliseconds(100));
     return true;
   });
   (*node1)->set_peers({{2, between}});
-  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "hello"));
   const std::string message(64u << 20, 'm');
   const SteadyTime started_at = steady_now();
   thin = true;
@@ -123,7 +123,7 @@ TEST_F(NetworkTest, ConnectsThreeNodes) {
   }
   for (const auto& a : nodes) {
     for (const auto& b : nodes) {
-      if (a != b) EXPECT_TRUE(a->wait_for_message(*b, "hello"));
+      if (a != b) EXPECT_TRUE(a->send_until_received(*b, "hello"));
     }
   }
 }
@@ -133,8 +133,8 @@ TEST_F(NetworkTest, SendsToANodeThatConnectedItself) {
   node1->start();
   node2->start();
   (*node1)->set_peers({node2->peer()});
-  EXPECT_TRUE(node1->wait_for_message(*node2, "back"));
-  EXPECT_TRUE(node2->wait_for_message(*node1, "forth"));
+  EXPECT_TRUE(node1->send_until_received(*node2, "back"));
+  EXPECT_TRUE(node2->send_until_received(*node1, "forth"));
 }
 
 TEST_F(NetworkTest, DisconnectsRemovedNodes) {
@@ -142,8 +142,8 @@ TEST_F(NetworkTest, DisconnectsRemovedNodes) {
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
   (*node1)->set_peers({});
-  ASSERT_TRUE(node1->wait_for_message(*node2, "still there"));  // it needs a connection
-  ASSERT_TRUE(node2->wait_for_message(*node1, "so it is answered"));
+  ASSERT_TRUE(node1->send_until_received(*node2, "still there"));  // it needs a connection
+  ASSERT_TRUE(node2->send_until_received(*node1, "so it is answered"));
   (*node2)->set_peers({});
   EXPECT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
   EXPECT_TRUE(node2->wait_until([&] { return node2->disconnect_counts[1] > 0; }));
@@ -156,7 +156,7 @@ TEST_F(NetworkTest, DropsMessagesToUnknownNodes) {
   (*node1)->set_peers({node2->peer()});
   (*node1)->send(2, "nor now");
   node2->start();
-  ASSERT_TRUE(node2->wait_for_message(*node1, "at last"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "at last"));
   EXPECT_EQ(node2->received_messages(1).front(), "at last");
 }
 
@@ -202,8 +202,8 @@ TEST_F(NetworkTest, DoesNotReportANodeThatReconnectsImmediately) {
   const std::string to_one = reserve_loopback_endpoint(), to_two = reserve_loopback_endpoint();
   node1->start();
   node2->start();
-  const Proxy first(to_one, node1->peer().address, [&](bool, std::string&) { return !cut_one.exchange(false); });
-  const Proxy second(to_two, node2->peer().address, [&](bool, std::string&) { return !cut_two.exchange(false); });
+  const InterceptingProxy first(to_one, node1->peer().address, [&](bool, std::string&) { return !cut_one.exchange(false); });
+  const InterceptingProxy second(to_two, node2->peer().address, [&](bool, std::string&) { return !cut_two.exchange(false); });
   (*node1)->set_peers({{2, to_two}});
   (*node2)->set_peers({{1, to_one}});
   ASSERT_TRUE(are_connected(*node1, *node2));
@@ -212,8 +212,8 @@ TEST_F(NetworkTest, DoesNotReportANodeThatReconnectsImmediately) {
   (*node2)->send(1, "the last message");
   ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
   ASSERT_TRUE(node2->wait_until([&] { return node2->disconnect_counts[1] > 0; }));
-  ASSERT_TRUE(node1->wait_for_message(*node2, "again"));
-  ASSERT_TRUE(node2->wait_for_message(*node1, "again"));
+  ASSERT_TRUE(node1->send_until_received(*node2, "again"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "again"));
   EXPECT_EQ(node1->with_lock([&] { return node1->exit_counts[2]; }), 0);
   EXPECT_EQ(node2->with_lock([&] { return node2->exit_counts[1]; }), 0);
 }
@@ -227,7 +227,7 @@ TEST_F(NetworkTest, FinishesASlowHandshakeWhenTheOtherNodeConnects) {
   const std::string to_two = reserve_loopback_endpoint();
   node1->start();
   node2->start();
-  const Proxy slow(to_two, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
+  const InterceptingProxy slow(to_two, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
     const bool is_client_hello = from_dialer && bytes.starts_with("\x16\x03\x01");
     if (is_client_hello && ++handshakes == 1) {
       std::this_thread::sleep_for(milliseconds(150));  // longer than an attempt may take to connect
@@ -246,11 +246,11 @@ TEST_F(NetworkTest, ReachesAMovedNodeAtItsNewAddress) {
   node1->start();
   node2->start();
   (*node1)->set_peers({node2->peer()});
-  ASSERT_TRUE(node2->wait_for_message(*node1, "here"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "here"));
   node2->stop();
   moved->start();
   (*node1)->set_peers({moved->peer()});
-  EXPECT_TRUE(moved->wait_for_message(*node1, "there"));
+  EXPECT_TRUE(moved->send_until_received(*node1, "there"));
 }
 
 TEST_F(NetworkTest, SendsChangedNodeInformation) {
@@ -259,16 +259,16 @@ TEST_F(NetworkTest, SendsChangedNodeInformation) {
   ASSERT_TRUE(are_connected(*node1, *node2));
   node1->info.cluster_id = "a group";
   node1->info.bootstrapped = true;
-  node1->info.versions.supported = 7;
+  node1->info.command_versions.supported = 7;
   (*node1)->set_local_info(node1->info);
   ASSERT_TRUE(node2->wait_until([&] {
     return std::ranges::any_of(node2->hellos, [](const NodeInfo& info) { return info.cluster_id == "a group"; });
   }));
   const NodeInfo last_hello = node2->with_lock([&] { return node2->hellos.back(); });
-  EXPECT_EQ(last_hello.node, 1);
+  EXPECT_EQ(last_hello.node_id, 1);
   EXPECT_EQ(last_hello.address, node1->info.address);
   EXPECT_TRUE(last_hello.bootstrapped);
-  EXPECT_EQ(last_hello.versions, node1->info.versions);
+  EXPECT_EQ(last_hello.command_versions, node1->info.command_versions);
 }
 
 TEST_F(NetworkTest, ResolvesHostNames) {
@@ -277,7 +277,7 @@ TEST_F(NetworkTest, ResolvesHostNames) {
   node2->start();
   const std::string port = node2->peer().address.substr(node2->peer().address.find(':'));
   (*node1)->set_peers({{2, "localhost" + port}});
-  EXPECT_TRUE(node2->wait_for_message(*node1, "hello"));
+  EXPECT_TRUE(node2->send_until_received(*node1, "hello"));
 }
 
 TEST_F(NetworkTest, RejectsAnUnusableAddressImmediately) {

@@ -25,9 +25,9 @@ TEST_F(TlsTest, ConnectsNodesWithCertificatesOfOneAuthority) {
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
   const std::string large(10u << 20, 'x');
-  EXPECT_TRUE(node1->wait_for_large_message(*node2, large));
+  EXPECT_TRUE(node1->send_large_until_received(*node2, large));
   ASSERT_TRUE(write_file(temp_dir.path() / "17", large));
-  EXPECT_TRUE(node1->fetch(node2->peer(), "17", temp_dir.path() / "into"));
+  EXPECT_TRUE(node1->fetch_file(node2->peer(), "17", temp_dir.path() / "into"));
   EXPECT_TRUE(read_file(temp_dir.path() / "into") == large);
 }
 
@@ -75,13 +75,13 @@ TEST_F(TlsTest, RejectsANodeThatClaimsTheNameOfAnother) {
   node1->start();
   forger->start();
   NodeInfo claimed = forger->info;
-  claimed.node = 2;
+  claimed.node_id = 2;
   (*forger)->set_local_info(claimed);
   ASSERT_TRUE(write_file(temp_dir.path() / "17", "a snapshot"));
-  EXPECT_FALSE(forger->fetch(node1->peer(), "17", temp_dir.path() / "stolen"));
+  EXPECT_FALSE(forger->fetch_file(node1->peer(), "17", temp_dir.path() / "stolen"));
 
   const Peer node2{.id = 2, .address = forger->peer().address};
-  const Result<> fetched = node1->fetch(node2, "17", temp_dir.path() / "forged");
+  const Result<> fetched = node1->fetch_file(node2, "17", temp_dir.path() / "forged");
   ASSERT_FALSE(fetched);
   EXPECT_THAT(fetched.error(), HasReason("peer_certificate_of_other_node"));
 

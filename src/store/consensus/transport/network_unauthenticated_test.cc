@@ -28,7 +28,7 @@ TEST_F(UnauthenticatedTest, DisconnectsOtherProtocolsWithoutAResponse) {
 TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
   const auto node1 = make_node(1);
   node1->start();
-  const TlsContextPtr guessed = load_tls({}, {}, {}, "guessed").value();
+  const TlsContextPtr guessed = load_tls_context({}, {}, {}, "guessed").value();
   RawClient stranger(node1->peer().address);
   EXPECT_TRUE(stranger.handshake(*guessed, "cc-messages/2"));
   EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
@@ -37,7 +37,7 @@ TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
 TEST_F(UnauthenticatedTest, DisconnectsSilentClientsAfterATimeout) {
   const auto node1 = make_node(1);
   node1->start();
-  const TlsContextPtr tls = load_tls({}, {}, {}, node1->options().secret).value();
+  const TlsContextPtr tls = load_tls_context({}, {}, {}, node1->options().secret).value();
   RawClient without_proof(node1->peer().address);
   ASSERT_FALSE(without_proof.handshake(*tls, "cc-messages/2"));
   RawClient silent(node1->peer().address), half(node1->peer().address);
@@ -55,7 +55,7 @@ TEST_F(UnauthenticatedTest, KeepsConnectionsOfNodesDuringAFlood) {
   for (int i = 0; i < 200; ++i)
     flood.emplace_back(node1->peer().address);
   (*node2)->set_peers({node1->peer()});
-  EXPECT_TRUE(node1->wait_for_message(*node2, "here"));
+  EXPECT_TRUE(node1->send_until_received(*node2, "here"));
   // The first connections are already closed, before their time limit.
   EXPECT_EQ(flood.front().read_until_closed(), "");
 }
@@ -82,13 +82,13 @@ TEST_F(UnauthenticatedTest, RejectsReplayedMessages) {
   std::mutex mutex;
   std::string recorded;
   {
-    Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
+    InterceptingProxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
       const std::lock_guard lock(mutex);
       if (from_dialer) recorded += bytes;
       return true;
     });
     (*node1)->set_peers({{2, between}});
-    ASSERT_TRUE(node2->wait_for_message(*node1, "once"));
+    ASSERT_TRUE(node2->send_until_received(*node1, "once"));
     (*node1)->send(node2->id(), "the end");  // nothing follows
     ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(node1->id(), "the end"); }));
     node1->stop();
@@ -110,7 +110,7 @@ TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
   node2->start();
   const std::string between = reserve_loopback_endpoint();
   std::atomic<std::size_t> at = 0, passed = 0;
-  Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
+  InterceptingProxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
     if (!from_dialer || at == 0) return true;
     const std::size_t begin = passed.fetch_add(bytes.size());
     if (begin <= at && at < begin + bytes.size()) {
@@ -120,14 +120,14 @@ TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
     return true;
   });
   (*node1)->set_peers({{2, between}});
-  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "hello"));
   for (const std::size_t where : {1u, 30u, 77u, 1000u, 70'000u}) {
     const int before = node1->with_lock([&] { return node1->disconnect_counts[2]; });
     passed = 0;
     at = where;
     while (!node1->wait_briefly_until([&] { return node1->disconnect_counts[2] > before; }))
       (*node1)->send(2, std::string(20'000, 'm'));
-    ASSERT_TRUE(node2->wait_for_message(*node1, "again " + std::to_string(where)));
+    ASSERT_TRUE(node2->send_until_received(*node1, "again " + std::to_string(where)));
   }
   for (const std::string& message : node2->with_lock([&] { return node2->messages[1]; }))
     EXPECT_TRUE(message == std::string(20'000, 'm') || message == "hello" || message.starts_with("again "));
@@ -139,18 +139,18 @@ TEST_F(UnauthenticatedTest, DropsATruncatedMessage) {
   node2->start();
   const std::string between = reserve_loopback_endpoint();
   std::atomic<bool> cut = false;
-  Proxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
+  InterceptingProxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
     if (!from_dialer || !cut || bytes.size() < 1000) return true;
     bytes.resize(bytes.size() / 2);
     cut = false;
     return false;
   });
   (*node1)->set_peers({{2, between}});
-  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "hello"));
   cut = true;
   (*node1)->send(2, std::string(1u << 20, 'm'));
   ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
-  ASSERT_TRUE(node2->wait_for_message(*node1, "again"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "again"));
   EXPECT_TRUE(std::ranges::all_of(node2->with_lock([&] { return node2->messages[1]; }),
                                   [](const std::string& message) { return message == "hello" || message == "again"; }));
 }
@@ -162,15 +162,15 @@ TEST_F(UnauthenticatedTest, ReconnectsToANodeThatStoppedReading) {
   node1->start();
   node2->start();
   const std::string between = reserve_loopback_endpoint();
-  Proxy proxy(between, node2->peer().address);
+  InterceptingProxy proxy(between, node2->peer().address);
   (*node1)->set_peers({{2, between}});
-  ASSERT_TRUE(node2->wait_for_message(*node1, "hello"));
+  ASSERT_TRUE(node2->send_until_received(*node1, "hello"));
   proxy.paused = true;
   for (int i = 0; i < 20; ++i)
     (*node1)->send(2, std::string(1u << 20, 'm'));
   ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
   proxy.paused = false;
-  EXPECT_TRUE(node2->wait_for_message(*node1, "again"));
+  EXPECT_TRUE(node2->send_until_received(*node1, "again"));
 }
 
 }  // namespace

@@ -97,9 +97,9 @@ class NodeSocket::OperationGuard {
  public:
   explicit OperationGuard(NodeSocket& node_socket) : node_socket_(node_socket) {
     node_socket_.last_progress_at_ = SteadyTime::clock::now();
-    ++node_socket_.operations_;
+    ++node_socket_.pending_operation_count_;
   }
-  ~OperationGuard() { --node_socket_.operations_; }
+  ~OperationGuard() { --node_socket_.pending_operation_count_; }
   OperationGuard(const OperationGuard&) = delete;
   OperationGuard& operator=(const OperationGuard&) = delete;
 
@@ -112,8 +112,8 @@ NodeSocket::NodeSocket(asio::io_context& io, NodeSocketRegistry& registry, TlsCo
 
 NodeSocket::NodeSocket(Socket socket, NodeSocketRegistry& registry, TlsContextPtr tls)
     : socket_(std::move(socket)),
-      context_(std::move(tls)),
-      tls_(socket_, *context_),
+      tls_context_(std::move(tls)),
+      tls_stream_(socket_, *tls_context_),
       registry_(registry),
       registry_position_(registry.node_sockets_.insert(registry.node_sockets_.end(), this)) {
   if (registry_.closed_) close();
@@ -126,11 +126,11 @@ NodeSocket::~NodeSocket() {
 void NodeSocket::check_timeouts(SteadyTime now) {
   const bool stuck = is_stuck(now);
   const bool late = deadline_ && now >= *deadline_;
-  const bool stalled = stall_timeout_ && operations_ > 0 && now - last_progress_at_ >= *stall_timeout_;
+  const bool stalled = stall_timeout_ && pending_operation_count_ > 0 && now - last_progress_at_ >= *stall_timeout_;
   if (!stuck && !late && !stalled) return;
   error_code ignored;
   if (stuck) socket_.set_option(Socket::linger(true, 0), ignored);  // the kernel drops the data, and does not try on
-  expired_ = true;
+  timed_out_ = true;
   close();
 }
 
@@ -141,7 +141,7 @@ bool NodeSocket::is_stuck(SteadyTime now) {
   if (!tcp_timeout_ || ::getsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return false;
   if (size < offsetof(KernelTcpInfo, unused_136)) return false;  // without the byte counters nothing would seem to move
   const std::uint64_t traffic = info.bytes_acked + info.delivered + info.bytes_received;
-  const bool has_progress = std::exchange(traffic_, traffic) != traffic;
+  const bool has_progress = std::exchange(traffic_counter_, traffic) != traffic;
   if (has_progress) last_progress_at_ = now;  // a write continues only when a third of the kernel's buffer is free
   if (info.unacked == 0 && info.notsent_bytes == 0) {
     waiting_since_.reset();
@@ -161,7 +161,7 @@ void NodeSocket::close() {
   socket_.close(ignored);
 }
 
-std::optional<asio::ip::address> NodeSocket::peer_address() const {
+std::optional<asio::ip::address> NodeSocket::peer_ip() const {
   error_code error;
   const asio::ip::address address = socket_.remote_endpoint(error).address();
   if (error) return std::nullopt;
@@ -178,16 +178,16 @@ void NodeSocket::set_tcp_timeout(std::chrono::milliseconds timeout) {
 }
 
 Error NodeSocket::translate_error(const error_code& error) {
-  if (expired_) return errors::PeerTimedOut{};
+  if (timed_out_) return errors::PeerTimedOut{};
   if (error.category() == asio::error::get_ssl_category()) {
     if (is_protocol_mismatch(error)) return protocol_mismatch_error();
-    if (!handshake_done_ && !has_certificate(*context_)) {
+    if (!handshake_done_ && !has_certificate(*tls_context_)) {
       return errors::PeerSecretOrCertificatesDiffer{};
     }
     if (handshake_done_ && !is_alert(error)) return errors::PeerDataAltered{};
   }
-  if (const long verified = SSL_get_verify_result(tls_.native_handle());
-      verified != X509_V_OK && has_certificate(*context_)) {
+  if (const long verified = SSL_get_verify_result(tls_stream_.native_handle());
+      verified != X509_V_OK && has_certificate(*tls_context_)) {
     return errors::PeerCertificateNotTrusted{.cause = X509_verify_cert_error_string(verified)};
   }
   if (is_certificate_rejection(error)) {
@@ -210,7 +210,7 @@ Task<Result<>> NodeSocket::connect(asio::ip::tcp::endpoint endpoint) {
   co_return Result<>{};
 }
 
-Task<Result<bool>> NodeSocket::is_tls() {
+Task<Result<bool>> NodeSocket::detect_tls() {
   constexpr char kHandshakeRecord = 0x16;
   const OperationGuard operation(*this);
   char first = 0;
@@ -221,33 +221,33 @@ Task<Result<bool>> NodeSocket::is_tls() {
 }
 
 Task<Result<>> NodeSocket::handshake(ConnectionSide side, ConnectionPurpose purpose) {
-  if (side == ConnectionSide::dialer) set_alpn_purpose(purpose, tls_.native_handle());
+  if (side == ConnectionSide::dialer) set_alpn_purpose(purpose, tls_stream_.native_handle());
   const OperationGuard operation(*this);
   error_code error;
-  co_await tls_.async_handshake(side == ConnectionSide::dialer ? ssl::stream_base::client : ssl::stream_base::server,
+  co_await tls_stream_.async_handshake(side == ConnectionSide::dialer ? ssl::stream_base::client : ssl::stream_base::server,
                                 capture_error(error));
   if (error) co_return fail(translate_error(error));
   handshake_done_ = true;
-  const std::optional<ConnectionPurpose> agreed = negotiated_purpose(tls_.native_handle());
+  const std::optional<ConnectionPurpose> agreed = negotiated_purpose(tls_stream_.native_handle());
   if (!agreed) co_return fail(protocol_mismatch_error());
   purpose_ = *agreed;
   co_return Result<>{};
 }
 
 std::string NodeSocket::compute_auth_proof(std::string_view secret, ConnectionSide side) {
-  return consensus::compute_auth_proof(tls_.native_handle(), secret, side);
+  return consensus::compute_auth_proof(tls_stream_.native_handle(), secret, side);
 }
 
 std::optional<CertificateInfo> NodeSocket::peer_certificate() {
-  if (!has_certificate(*context_)) return std::nullopt;
-  const X509* const certificate = SSL_get0_peer_certificate(tls_.native_handle());
+  if (!has_certificate(*tls_context_)) return std::nullopt;
+  const X509* const certificate = SSL_get0_peer_certificate(tls_stream_.native_handle());
   return certificate == nullptr ? CertificateInfo{} : certificate_info(certificate);
 }
 
 Task<Result<std::size_t>> NodeSocket::read_some(char* out, std::size_t size) {
   const OperationGuard operation(*this);
   error_code error;
-  const std::size_t bytes_read = co_await tls_.async_read_some(asio::buffer(out, size), capture_error(error));
+  const std::size_t bytes_read = co_await tls_stream_.async_read_some(asio::buffer(out, size), capture_error(error));
   if (error) co_return fail(translate_error(error));
   co_return bytes_read;
 }
@@ -267,7 +267,7 @@ Task<Result<>> NodeSocket::write(std::string_view bytes) {
   while (!bytes.empty()) {
     error_code error;
     const auto buffer = asio::buffer(bytes.data(), bytes.size());
-    const std::size_t written = co_await tls_.async_write_some(buffer, capture_error(error));
+    const std::size_t written = co_await tls_stream_.async_write_some(buffer, capture_error(error));
     if (error) co_return fail(translate_error(error));
     bytes.remove_prefix(written);
     last_progress_at_ = SteadyTime::clock::now();

@@ -52,7 +52,7 @@ class NodeSocket {
   // Errors are half a sentence without the name of the other node, which the caller adds.
   Task<Result<>> connect(asio::ip::tcp::endpoint endpoint);
   // Whether the other side begins with TLS. Does not consume the data.
-  Task<Result<bool>> is_tls();
+  Task<Result<bool>> detect_tls();
   // The dialer chooses `purpose`. permission_denied: the other side has another secret, or one side does not trust the
   // certificate of the other. invalid_argument: it uses another version of the protocol.
   Task<Result<>> handshake(ConnectionSide side, ConnectionPurpose purpose = ConnectionPurpose::messages);
@@ -68,7 +68,7 @@ class NodeSocket {
   void shutdown_send(std::chrono::milliseconds timeout);
   Task<> linger(std::chrono::milliseconds timeout);  // calls shutdown_send(), and reads until the end
   void close();
-  std::optional<asio::ip::address> peer_address() const;
+  std::optional<asio::ip::address> peer_ip() const;
   bool is_open() const { return socket_.is_open(); }
   bool has_input() const;  // data has arrived that was not read yet
 
@@ -90,18 +90,18 @@ class NodeSocket {
   Error translate_error(const boost::system::error_code& error);
 
   Socket socket_;
-  const TlsContextPtr context_;
-  asio::ssl::stream<Socket&> tls_;
+  const TlsContextPtr tls_context_;
+  asio::ssl::stream<Socket&> tls_stream_;
   ConnectionPurpose purpose_ = ConnectionPurpose::messages;
   NodeSocketRegistry& registry_;
   std::list<NodeSocket*>::iterator registry_position_;
   std::optional<SteadyTime> deadline_;
   std::optional<std::chrono::milliseconds> tcp_timeout_, stall_timeout_;
-  std::uint64_t traffic_ = 0;          // grows when the other side acknowledges or sends data
-  std::optional<SteadyTime> waiting_since_;  // data waits, and traffic_ has not grown
+  std::uint64_t traffic_counter_ = 0;          // grows when the other side acknowledges or sends data
+  std::optional<SteadyTime> waiting_since_;  // data waits, and traffic_counter_ has not grown
   SteadyTime last_progress_at_{};                       // start or last progress of the current operation
-  int operations_ = 0;                 // number of running operations
-  bool expired_ = false;
+  int pending_operation_count_ = 0;                 // number of running operations
+  bool timed_out_ = false;
   bool handshake_done_ = false;
 };
 

@@ -28,7 +28,7 @@ void PeerAddressCache::update(const Peer& peer, const boost::asio::ip::address& 
 void PeerAddressCache::load() {
   std::error_code missing;
   const auto written = std::filesystem::last_write_time(file_, missing);
-  if (missing || std::chrono::abs(std::filesystem::file_time_type::clock::now() - written) > kFileLifetime) return;
+  if (missing || std::chrono::abs(std::filesystem::file_time_type::clock::now() - written) > kMaxFileAge) return;
   const std::string content = read_file(file_).value_or("");
   for (const std::string_view line : split(content, '\n')) {
     const auto fields = split(line, ' ');

@@ -19,7 +19,7 @@ class PeerAddressCache {
  public:
   // An older file is ignored. DNS has the addresses by then, and a copy of the data folder must not find the nodes of
   // the original.
-  static constexpr std::chrono::minutes kFileLifetime{5};
+  static constexpr std::chrono::minutes kMaxFileAge{5};
 
   // `file` empty: nothing is stored. A file that cannot be read or written is no error: DNS still works.
   explicit PeerAddressCache(Path file);

@@ -32,10 +32,10 @@ PeerConnection::PeerConnection(asio::io_context& io, std::unique_ptr<SecureChann
 
 // --- receiving ---
 
-Task<> PeerConnection::run_receive(std::shared_ptr<PeerConnection> self) {
+Task<> PeerConnection::run_receive_loop(std::shared_ptr<PeerConnection> self) {
   Result<> result = self->process_input();  // what has come with the hello
   while (result && self->channel_->node_socket().is_open()) {
-    result = co_await self->channel_->receive();
+    result = co_await self->channel_->fill_read_buffer();
     if (result) result = self->process_input();
   }
   if (!result) self->close(result.error());
@@ -49,12 +49,12 @@ Result<> PeerConnection::process_input() {
     partial_message_since_.reset();
     TRYV(handle_record(*std::move(record)));
   }
-  if (!rejecting_ && !closed_) report_progress();
+  if (!rejecting_ && !closed_) report_partial_message();
   return {};
 }
 
 // On a thin link, heartbeats and pings wait behind a long message for minutes. Its bytes take their place.
-void PeerConnection::report_progress() {
+void PeerConnection::report_partial_message() {
   const SteadyTime now = last_contact();
   if (!queue_ && control_buffer_.empty() && now - last_control_sent_at_ >= timeout_ / kKeepalivesPerTimeout) enqueue_record(RecordType::pong, {});
   if (!channel_->has_partial_message()) return;
@@ -72,11 +72,11 @@ Result<> PeerConnection::handle_record(Record record) {
       return {};
     case RecordType::hello: {
       TRY(Hello hello, decode_hello(record.content));
-      if (hello.info.node != node() || hello.process_id != this->peer_hello().process_id)
+      if (hello.node_info.node_id != peer_id() || hello.process_id != this->peer_hello().process_id)
         return fail(errors::PeerIdentityChanged{});
-      hello.info.observer_only = this->peer_hello().info.observer_only;
+      hello.node_info.observer_only = this->peer_hello().node_info.observer_only;
       // The owner repeats requests after a new hello. That is not needed if only addresses of other nodes are new.
-      channel_->peer_hello().addresses = hello.addresses;
+      channel_->peer_hello().peer_ips = hello.peer_ips;
       if (encode(hello) == encode(this->peer_hello())) return {};
       channel_->peer_hello() = std::move(hello);
       if (auto accepted = delegate_.on_hello_changed(*this); !accepted) reject(accepted.error());
@@ -93,7 +93,7 @@ Result<> PeerConnection::handle_record(Record record) {
       enqueue_record(RecordType::pong, clock_ == nullptr ? std::string() : clock_->make_pong(record.content));
       return {};
     case RecordType::pong:
-      if (clock_ != nullptr) clock_->on_pong(node(), record.content);
+      if (clock_ != nullptr) clock_->on_pong(peer_id(), record.content);
       return {};
     default:
       if (is_unknown_record_type(record.type)) return {};
@@ -103,7 +103,7 @@ Result<> PeerConnection::handle_record(Record record) {
 
 // --- sending ---
 
-Task<> PeerConnection::run_send(std::shared_ptr<PeerConnection> self) {
+Task<> PeerConnection::run_send_loop(std::shared_ptr<PeerConnection> self) {
   std::vector<std::string> messages;
   while (!self->closed_) {
     const bool last = self->rejecting_;
@@ -125,36 +125,36 @@ Task<> PeerConnection::run_send(std::shared_ptr<PeerConnection> self) {
 }
 
 Task<Result<>> PeerConnection::send(std::vector<std::string>& messages) {
-  unsent_ += std::exchange(control_buffer_, {});
+  send_buffer_ += std::exchange(control_buffer_, {});
   for (std::string& message : messages) {
-    append_record_header(RecordType::message, message.size(), unsent_);
+    append_record_header(RecordType::message, message.size(), send_buffer_);
     for (std::string_view rest = message; !rest.empty();) {
       const std::string_view part = rest.substr(0, kMaxWriteBytes);
-      unsent_ += part;
+      send_buffer_ += part;
       rest.remove_prefix(part.size());
-      if (unsent_.size() >= kMaxWriteBytes) CO_TRYV(co_await write());
+      if (send_buffer_.size() >= kMaxWriteBytes) CO_TRYV(co_await flush_send_buffer());
     }
-    unsent_usage_.add(message.size());
+    send_buffer_usage_.add(message.size());
     std::string().swap(message);
   }
   messages.clear();
-  co_return co_await write();
+  co_return co_await flush_send_buffer();
 }
 
-Task<Result<>> PeerConnection::write() {
-  auto written = co_await channel_->node_socket().write(unsent_);
-  unsent_.clear();
-  if (queue_) queues_.mark_sent(*queue_, std::exchange(unsent_usage_, {}));
+Task<Result<>> PeerConnection::flush_send_buffer() {
+  auto written = co_await channel_->node_socket().write(send_buffer_);
+  send_buffer_.clear();
+  if (queue_) queues_.mark_sent(*queue_, std::exchange(send_buffer_usage_, {}));
   co_return written;
 }
 
 void PeerConnection::enqueue_record(RecordType type, std::string_view content) {
   append_record(type, content, control_buffer_);
   last_control_sent_at_ = steady_now();
-  wake();
+  wake_sender();
 }
 
-void PeerConnection::wake() {
+void PeerConnection::wake_sender() {
   send_signal_.cancel();
 }
 
@@ -185,13 +185,13 @@ void PeerConnection::close(const Error& error) {
 void PeerConnection::close() {
   closed_ = true;
   channel_->node_socket().close();
-  wake();
+  wake_sender();
 }
 
 void PeerConnection::close_if_idle(std::chrono::milliseconds timeout, SteadyTime now) {
   const bool silent = now - last_contact() >= timeout;
-  if (silent && silent_) close(errors::PeerSilent{});
-  silent_ = silent;
+  if (silent && was_idle_at_last_check_) close(errors::PeerSilent{});
+  was_idle_at_last_check_ = silent;
 }
 
 }  // namespace cc::consensus

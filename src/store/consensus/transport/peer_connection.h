@@ -37,10 +37,10 @@ class PeerConnection {
                  SynchronizedClock* clock);
 
   // Both run concurrently until the connection ends.
-  static Task<> run_receive(std::shared_ptr<PeerConnection> self);
-  static Task<> run_send(std::shared_ptr<PeerConnection> self);
+  static Task<> run_receive_loop(std::shared_ptr<PeerConnection> self);
+  static Task<> run_send_loop(std::shared_ptr<PeerConnection> self);
 
-  void wake();                         // the queue is not empty any more
+  void wake_sender();                         // the queue is not empty any more
   void send_hello(const Hello& hello);  // only if it has changed
   void ping();
   void reject(const Error& error);  // sends the reason, then closes
@@ -49,8 +49,8 @@ class PeerConnection {
   void close_if_idle(std::chrono::milliseconds timeout, SteadyTime now);
 
   const Hello& peer_hello() { return channel_->peer_hello(); }
-  NodeId node() { return peer_hello().info.node; }
-  std::optional<asio::ip::address> peer_address() { return channel_->node_socket().peer_address(); }
+  NodeId peer_id() { return peer_hello().node_info.node_id; }
+  std::optional<asio::ip::address> peer_ip() { return channel_->node_socket().peer_ip(); }
   SteadyTime last_contact() const { return channel_->last_contact(); }
   bool is_closed() const { return closed_; }
   bool was_rejected() const { return was_rejected_; }  // by either side
@@ -59,9 +59,9 @@ class PeerConnection {
  private:
   Result<> process_input();
   Result<> handle_record(Record record);
-  void report_progress();
+  void report_partial_message();
   Task<Result<>> send(std::vector<std::string>& messages);
-  Task<Result<>> write();
+  Task<Result<>> flush_send_buffer();
   void enqueue_record(RecordType type, std::string_view content);
   void close(const Error& error);
 
@@ -74,12 +74,12 @@ class PeerConnection {
   SynchronizedClock* const clock_;
   asio::steady_timer send_signal_;  // cancelled when there is data to send
   std::string control_buffer_;                   // records that are sent before the next message
-  std::string unsent_;                   // data being sent
-  SendQueues::Usage unsent_usage_;         // the messages of the queue that end in unsent_
+  std::string send_buffer_;                   // data being sent
+  SendQueues::Usage send_buffer_usage_;         // the messages of the queue that end in send_buffer_
   SteadyTime last_control_sent_at_ = steady_now();            // the last record about the connection
   std::optional<SteadyTime> partial_message_since_;   // since the incomplete message began to arrive, or was last reported
   std::string close_reason_;
-  bool silent_ = false;
+  bool was_idle_at_last_check_ = false;
   bool rejecting_ = false, was_rejected_ = false, closed_ = false;
 };
 

@@ -33,15 +33,15 @@ Task<> wait_for(asio::steady_timer& timer) {
 
 // The reason why `rejecter` rejects `rejected`.
 Error cluster_mismatch_error(const NodeInfo& rejecter, const NodeInfo& rejected) {
-  return errors::PeerOfOtherCluster{.peer = rejecter.node.text(),
+  return errors::PeerOfOtherCluster{.peer = rejecter.node_id.text(),
                                     .address = rejecter.address,
                                     .peer_group = rejecter.cluster_id,
-                                    .node = rejected.node.text(),
+                                    .node = rejected.node_id.text(),
                                     .group = rejected.cluster_id};
 }
 
 Error version_too_old_error(const NodeInfo& node, const StateMachine::CommandVersions& cluster_versions) {
-  return errors::NodeTooOldForCluster{.used = cluster_versions.active, .node = node.node.text(), .known = node.versions.supported};
+  return errors::NodeTooOldForCluster{.used = cluster_versions.active, .node = node.node_id.text(), .known = node.command_versions.supported};
 }
 
 }  // namespace
@@ -67,151 +67,151 @@ struct PeerConnectionManager::OutboundPeer {
 };
 
 PeerConnectionManager::PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
-                                 UnauthenticatedConnections& unauthenticated, NodeInfo self,
+                                 UnauthenticatedConnections& unauthenticated, NodeInfo local_info,
                                  Network::Receiver& receiver, milliseconds timeout, SynchronizedClock* clock,
-                                 Path addresses_file)
+                                 Path address_cache_file)
     : io_(io),
       tasks_(tasks),
       dialer_(dialer),
       queues_(queues),
       unauthenticated_(unauthenticated),
-      self_(std::move(self)),
+      local_info_(std::move(local_info)),
       receiver_(receiver),
       timeout_(timeout),
       clock_(clock),
       process_id_(to_hex(random_bytes(16))),
-      address_cache_(std::move(addresses_file)) {}
+      address_cache_(std::move(address_cache_file)) {}
 
 PeerConnectionManager::~PeerConnectionManager() = default;
 
 // --- which nodes to connect ---
 
 void PeerConnectionManager::set_peers(const std::vector<Peer>& peers) {
-  for (const auto& [node, out] : std::map(outgoing_)) {
+  for (const auto& [node, outbound] : std::map(outbound_peers_)) {
     const auto it = std::ranges::find(peers, node, &Peer::id);
-    out->is_configured = it != peers.end();
-    if (out->is_configured && it->address != out->target.peer.address) disconnect(node);
+    outbound->is_configured = it != peers.end();
+    if (outbound->is_configured && it->address != outbound->target.peer.address) disconnect(node);
     update_dial_back(node);
   }
   for (const Peer& peer : peers) {
-    if (peer.id == self_.node) continue;
-    const auto known = outgoing_.find(peer.id);
-    if (known != outgoing_.end() && known->second->is_configured) continue;
-    if (known != outgoing_.end()) disconnect(peer.id);
+    if (peer.id == local_info_.node_id) continue;
+    const auto known = outbound_peers_.find(peer.id);
+    if (known != outbound_peers_.end() && known->second->is_configured) continue;
+    if (known != outbound_peers_.end()) disconnect(peer.id);
     dial(peer, true);
   }
   broadcast_hello();
 }
 
-void PeerConnectionManager::set_local_info(NodeInfo self) {
-  self_ = std::move(self);
-  for (const auto& [node, connection] : incoming_) {
+void PeerConnectionManager::set_local_info(NodeInfo info) {
+  local_info_ = std::move(info);
+  for (const auto& [node, connection] : inbound_connections_) {
     if (auto accepted = validate_hello(connection->peer_hello()); !accepted) connection->reject(accepted.error());
   }
-  for (const auto& [node, out] : outgoing_) {
-    if (!out->connection) continue;
-    if (auto accepted = validate_hello(out->connection->peer_hello()); !accepted) out->connection->reject(accepted.error());
+  for (const auto& [node, outbound] : outbound_peers_) {
+    if (!outbound->connection) continue;
+    if (auto accepted = validate_hello(outbound->connection->peer_hello()); !accepted) outbound->connection->reject(accepted.error());
   }
   broadcast_hello();
 }
 
-void PeerConnectionManager::reject(const NodeId& node, const Error& error) {
-  if (const auto in = incoming_.find(node); in != incoming_.end()) in->second->reject(error);
-  const auto out = outgoing_.find(node);
-  if (out != outgoing_.end() && out->second->connection) out->second->connection->reject(error);
+void PeerConnectionManager::reject_peer(const NodeId& node, const Error& error) {
+  if (const auto in = inbound_connections_.find(node); in != inbound_connections_.end()) in->second->reject(error);
+  const auto outbound = outbound_peers_.find(node);
+  if (outbound != outbound_peers_.end() && outbound->second->connection) outbound->second->connection->reject(error);
 }
 
 void PeerConnectionManager::broadcast_hello() {
-  for (const auto& [node, connection] : incoming_)
+  for (const auto& [node, connection] : inbound_connections_)
     connection->send_hello(make_hello(node));
-  for (const auto& [node, out] : outgoing_) {
-    if (out->connection) out->connection->send_hello(make_hello(node));
+  for (const auto& [node, outbound] : outbound_peers_) {
+    if (outbound->connection) outbound->connection->send_hello(make_hello(node));
   }
 }
 
 void PeerConnectionManager::dial(const Peer& peer, bool is_configured) {
-  const auto out = std::make_shared<OutboundPeer>(io_, peer, is_configured);
-  outgoing_[peer.id] = out;
-  tasks_.spawn("keep a connection to a node", run_dial_loop(out));
+  const auto outbound = std::make_shared<OutboundPeer>(io_, peer, is_configured);
+  outbound_peers_[peer.id] = outbound;
+  tasks_.spawn("keep a connection to a node", run_dial_loop(outbound));
 }
 
 void PeerConnectionManager::disconnect(const NodeId& node) {
-  const auto found = outgoing_.find(node);
-  if (found == outgoing_.end()) return;
-  const auto out = std::move(found->second);
-  outgoing_.erase(found);
-  out->stopped = true;
-  out->redial_timer.cancel();
-  out->target.cancel_dial();
-  if (out->connection) out->connection->close();
+  const auto found = outbound_peers_.find(node);
+  if (found == outbound_peers_.end()) return;
+  const auto outbound = std::move(found->second);
+  outbound_peers_.erase(found);
+  outbound->stopped = true;
+  outbound->redial_timer.cancel();
+  outbound->target.cancel_dial();
+  if (outbound->connection) outbound->connection->close();
 }
 
 void PeerConnectionManager::update_dial_back(const NodeId& node) {
-  const auto out = outgoing_.find(node);
-  if (out != outgoing_.end() && out->second->is_configured) return;
-  const auto in = incoming_.find(node);
-  const bool needs_dial_back = in != incoming_.end() && in->second->peer_hello().is_configured_peer && !in->second->is_closed();
-  const std::string address = needs_dial_back ? in->second->peer_hello().info.address : "";
-  if (out != outgoing_.end() && out->second->target.peer.address != address) disconnect(node);
-  if (!address.empty() && !outgoing_.contains(node)) dial({node, address}, false);
+  const auto outbound = outbound_peers_.find(node);
+  if (outbound != outbound_peers_.end() && outbound->second->is_configured) return;
+  const auto in = inbound_connections_.find(node);
+  const bool needs_dial_back = in != inbound_connections_.end() && in->second->peer_hello().is_configured_peer && !in->second->is_closed();
+  const std::string address = needs_dial_back ? in->second->peer_hello().node_info.address : "";
+  if (outbound != outbound_peers_.end() && outbound->second->target.peer.address != address) disconnect(node);
+  if (!address.empty() && !outbound_peers_.contains(node)) dial({node, address}, false);
 }
 
 void PeerConnectionManager::redial_now(const NodeId& node) {
-  const auto found = outgoing_.find(node);
-  if (found == outgoing_.end() || found->second->connection) return;
-  OutboundPeer& out = *found->second;
-  out.redial_immediately = true;
-  out.delay = kMinRedialDelay;
-  out.redial_timer.cancel();
-  const auto source = find_source_ip(out.target.peer);
-  const bool has_moved = source && *source != out.target.current_ip;
-  if (has_moved) out.target.interrupted = true;
+  const auto found = outbound_peers_.find(node);
+  if (found == outbound_peers_.end() || found->second->connection) return;
+  OutboundPeer& outbound = *found->second;
+  outbound.redial_immediately = true;
+  outbound.delay = kMinRedialDelay;
+  outbound.redial_timer.cancel();
+  const auto source = find_source_ip(outbound.target.peer);
+  const bool has_moved = source && *source != outbound.target.current_ip;
+  if (has_moved) outbound.target.interrupted = true;
   // Two distant nodes that dial each other at the same time would otherwise cancel their handshakes again and again.
-  if (!out.target.in_handshake && (has_moved || steady_now() - out.started_at > kDialTimeout)) out.target.cancel_dial();
+  if (!outbound.target.in_handshake && (has_moved || steady_now() - outbound.started_at > kDialTimeout)) outbound.target.cancel_dial();
 }
 
 // --- identity ---
 
 Hello PeerConnectionManager::make_hello(const NodeId& node) const {
-  const auto out = outgoing_.find(node);
-  Hello hello{.info = self_,
+  const auto out = outbound_peers_.find(node);
+  Hello hello{.node_info = local_info_,
               .process_id = process_id_,
-              .is_configured_peer = out != outgoing_.end() && out->second->is_configured,
+              .is_configured_peer = out != outbound_peers_.end() && out->second->is_configured,
               .rejection = std::nullopt,
               .target_node = node};
-  for (const auto& [remote, outbound] : outgoing_) {
-    if (remote == node || !outbound->connection || hello.addresses.size() == kMaxReportedAddresses) continue;
-    if (const auto address = address_cache_.find(outbound->target.peer)) hello.addresses[remote] = address->to_string();
+  for (const auto& [remote, outbound] : outbound_peers_) {
+    if (remote == node || !outbound->connection || hello.peer_ips.size() == kMaxReportedAddresses) continue;
+    if (const auto address = address_cache_.find(outbound->target.peer)) hello.peer_ips[remote] = address->to_string();
   }
   return hello;
 }
 
 Result<> PeerConnectionManager::validate_hello(const Hello& remote) const {
-  const LocalizedMessage local = describe_peer({self_.node, self_.address});
+  const LocalizedMessage local = describe_peer({local_info_.node_id, local_info_.address});
   if (remote.process_id == process_id_) {
     return fail(errors::NodeConnectedToItself{.node = local});
   }
-  if (remote.info.node == self_.node) {
+  if (remote.node_info.node_id == local_info_.node_id) {
     return fail(errors::NodeIdAlreadyRunning{.node = local});
   }
-  if (is_cluster_mismatch(remote.info)) return fail(cluster_mismatch_error(self_, remote.info));
-  if (remote.info.versions.supported < self_.versions.active) return fail(version_too_old_error(remote.info, self_.versions));
-  if (self_.versions.supported < remote.info.versions.active) return fail(version_too_old_error(self_, remote.info.versions));
+  if (is_cluster_mismatch(remote.node_info)) return fail(cluster_mismatch_error(local_info_, remote.node_info));
+  if (remote.node_info.command_versions.supported < local_info_.command_versions.active) return fail(version_too_old_error(remote.node_info, local_info_.command_versions));
+  if (local_info_.command_versions.supported < remote.node_info.command_versions.active) return fail(version_too_old_error(local_info_, remote.node_info.command_versions));
   return {};
 }
 
 bool PeerConnectionManager::is_cluster_mismatch(const NodeInfo& remote) const {
-  return !remote.cluster_id.empty() && !self_.cluster_id.empty() && remote.cluster_id != self_.cluster_id;
+  return !remote.cluster_id.empty() && !local_info_.cluster_id.empty() && remote.cluster_id != local_info_.cluster_id;
 }
 
 bool PeerConnectionManager::has_other_process(const NodeId& node, std::string_view process_id, SteadyTime active_since) {
   const auto is_another = [&](const std::shared_ptr<PeerConnection>& connection) {
     return connection && !connection->is_closed() && connection->peer_hello().process_id != process_id && connection->last_contact() >= active_since;
   };
-  const auto in = incoming_.find(node);
-  const auto out = outgoing_.find(node);
-  return (in != incoming_.end() && is_another(in->second)) ||
-         (out != outgoing_.end() && is_another(out->second->connection));
+  const auto in = inbound_connections_.find(node);
+  const auto outbound = outbound_peers_.find(node);
+  return (in != inbound_connections_.end() && is_another(in->second)) ||
+         (outbound != outbound_peers_.end() && is_another(outbound->second->connection));
 }
 
 // Whether another process uses this node id. The end of a killed process may not have been noticed yet, so only a
@@ -228,39 +228,39 @@ Task<bool> PeerConnectionManager::is_node_id_taken(NodeId node, std::string proc
 }
 
 Error PeerConnectionManager::node_id_taken_error(const Hello& remote) {
-  const NodeId node = remote.info.node;
-  const auto in = incoming_.find(node);
-  const auto out = outgoing_.find(node);
-  const PeerConnection* const connection = in != incoming_.end() ? in->second.get() : nullptr;
-  const ErrorValue address = connection != nullptr           ? ErrorValue(in->second->peer_hello().info.address)
-                           : out != outgoing_.end() ? ErrorValue(out->second->target.peer.address)
+  const NodeId node = remote.node_info.node_id;
+  const auto in = inbound_connections_.find(node);
+  const auto outbound = outbound_peers_.find(node);
+  const PeerConnection* const connection = in != inbound_connections_.end() ? in->second.get() : nullptr;
+  const ErrorValue address = connection != nullptr           ? ErrorValue(in->second->peer_hello().node_info.address)
+                           : outbound != outbound_peers_.end() ? ErrorValue(outbound->second->target.peer.address)
                                                     : ErrorValue(errors::PeerAnotherAddress{});
   return errors::NodeIdTaken{
-      .node = node.text(), .address = address, .connected_to = describe_peer({self_.node, self_.address})};
+      .node = node.text(), .address = address, .connected_to = describe_peer({local_info_.node_id, local_info_.address})};
 }
 
 // Either node may have the wrong settings, so both report it.
 void PeerConnectionManager::report_cluster_mismatch(const NodeInfo& remote) {
-  if (is_cluster_mismatch(remote)) receiver_.on_rejected({remote.node, remote.address}, cluster_mismatch_error(remote, self_));
+  if (is_cluster_mismatch(remote)) receiver_.on_rejected({remote.node_id, remote.address}, cluster_mismatch_error(remote, local_info_));
 }
 
 // --- incoming connections ---
 
-Task<> PeerConnectionManager::serve_incoming(std::unique_ptr<SecureChannel> channel, std::string address) {
-  const NodeId node = channel->peer_hello().info.node;
+Task<> PeerConnectionManager::serve_inbound(std::unique_ptr<SecureChannel> channel, std::string remote_address) {
+  const NodeId node = channel->peer_hello().node_info.node_id;
   channel->node_socket().set_deadline(steady_now() + timeout_ + kMaxCloseTimeout);
   Hello self = make_hello(node);
   // This node has the former address of another one. The connection must not replace the right one.
-  const bool is_for_other = !channel->peer_hello().target_node.empty() && channel->peer_hello().target_node != self_.node;
+  const bool is_for_other = !channel->peer_hello().target_node.empty() && channel->peer_hello().target_node != local_info_.node_id;
   if (auto accepted = validate_hello(channel->peer_hello()); !accepted) {
     self.rejection = std::move(accepted).error();
-    report_cluster_mismatch(channel->peer_hello().info);
+    report_cluster_mismatch(channel->peer_hello().node_info);
   } else if (!is_for_other && co_await is_node_id_taken(node, channel->peer_hello().process_id)) {
     self.rejection = node_id_taken_error(channel->peer_hello());
   }
   if (stopping_ || !co_await channel->send_hello(self)) co_return;
   if (self.rejection || is_for_other) {
-    if (!is_for_other) unauthenticated_.warn_throttled(address, self.rejection->message, steady_now());
+    if (!is_for_other) unauthenticated_.warn_throttled(remote_address, self.rejection->message, steady_now());
     co_await channel->node_socket().linger(kMaxCloseTimeout);
     co_return;
   }
@@ -269,24 +269,24 @@ Task<> PeerConnectionManager::serve_incoming(std::unique_ptr<SecureChannel> chan
   const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(self), *this, queues_,
                                                            nullptr, timeout_, clock_);
   // Messages of the node's previous connection must not arrive after new ones.
-  if (const auto former = incoming_.find(node); former != incoming_.end()) former->second->close();
-  incoming_[node] = connection;
-  const auto out = outgoing_.find(node);
-  if (out != outgoing_.end() && out->second->connection &&
-      out->second->connection->peer_hello().process_id != connection->peer_hello().process_id) {
-    out->second->connection->close();
-    out->second->redial_immediately = true;
+  if (const auto former = inbound_connections_.find(node); former != inbound_connections_.end()) former->second->close();
+  inbound_connections_[node] = connection;
+  const auto outbound = outbound_peers_.find(node);
+  if (outbound != outbound_peers_.end() && outbound->second->connection &&
+      outbound->second->connection->peer_hello().process_id != connection->peer_hello().process_id) {
+    outbound->second->connection->close();
+    outbound->second->redial_immediately = true;
   }
-  if (!stopping_) receiver_.on_hello(connection->peer_hello().info);
+  if (!stopping_) receiver_.on_hello(connection->peer_hello().node_info);
   update_dial_back(node);
   redial_now(node);
   connection->send_hello(make_hello(node));
-  tasks_.spawn("send to a connected node", PeerConnection::run_send(connection));
-  co_await PeerConnection::run_receive(connection);
-  log.debug("a node's connection ended", {{"node", node.text()}, {"address", address}, {"reason", connection->close_reason()}});
-  if (const auto it = incoming_.find(node); it != incoming_.end() && it->second == connection) {
-    incoming_.erase(it);
-    if (const auto remote = outgoing_.find(node); remote != outgoing_.end()) report_if_exited(*remote->second, steady_now());
+  tasks_.spawn("send to a connected node", PeerConnection::run_send_loop(connection));
+  co_await PeerConnection::run_receive_loop(connection);
+  kLog.debug("a node's connection ended", {{"node", node.text()}, {"address", remote_address}, {"reason", connection->close_reason()}});
+  if (const auto it = inbound_connections_.find(node); it != inbound_connections_.end() && it->second == connection) {
+    inbound_connections_.erase(it);
+    if (const auto remote = outbound_peers_.find(node); remote != outbound_peers_.end()) report_if_exited(*remote->second, steady_now());
     if (!stopping_) update_dial_back(node);
   }
 }
@@ -295,11 +295,11 @@ Task<> PeerConnectionManager::serve_incoming(std::unique_ptr<SecureChannel> chan
 
 // The address from which a node with a host name is connected, unless it is known not to listen there.
 std::optional<asio::ip::address> PeerConnectionManager::find_source_ip(const Peer& peer) const {
-  const auto in = incoming_.find(peer.id);
-  if (in == incoming_.end() || !has_host_name(peer)) return std::nullopt;
-  const auto source = in->second->peer_address();
-  const auto out = outgoing_.find(peer.id);
-  return out != outgoing_.end() && out->second->unreachable_source == source ? std::nullopt : source;
+  const auto in = inbound_connections_.find(peer.id);
+  if (in == inbound_connections_.end() || !has_host_name(peer)) return std::nullopt;
+  const auto source = in->second->peer_ip();
+  const auto outbound = outbound_peers_.find(peer.id);
+  return outbound != outbound_peers_.end() && outbound->second->unreachable_source == source ? std::nullopt : source;
 }
 
 IpAddresses PeerConnectionManager::candidate_ips(const Peer& peer) const {
@@ -310,182 +310,182 @@ IpAddresses PeerConnectionManager::candidate_ips(const Peer& peer) const {
   };
   add(find_source_ip(peer));
   add(address_cache_.find(peer));
-  for (const auto& [node, connection] : incoming_) {
+  for (const auto& [node, connection] : inbound_connections_) {
     const Hello& hello = connection->peer_hello();
-    const auto reported = hello.addresses.find(peer.id);
-    if (reported == hello.addresses.end() || hello.info.observer_only) continue;
+    const auto reported = hello.peer_ips.find(peer.id);
+    if (reported == hello.peer_ips.end() || hello.node_info.observer_only) continue;
     boost::system::error_code invalid;
     if (const auto address = asio::ip::make_address(reported->second, invalid); !invalid) add(address);
   }
   return candidates;
 }
 
-void PeerConnectionManager::cache_address(OutboundPeer& out) {
-  const DialTarget& target = out.target;
+void PeerConnectionManager::cache_address(OutboundPeer& outbound) {
+  const DialTarget& target = outbound.target;
   if (!has_host_name(target.peer)) return;
   address_cache_.update(target.peer, target.current_ip);
-  if (const auto source = find_source_ip(target.peer); source && *source != target.current_ip) out.unreachable_source = source;
+  if (const auto source = find_source_ip(target.peer); source && *source != target.current_ip) outbound.unreachable_source = source;
 }
 
-Task<> PeerConnectionManager::run_dial_loop(std::shared_ptr<OutboundPeer> out) {
-  while (!out->stopped && !stopping_) {
-    out->started_at = steady_now();
-    out->redial_immediately = false;
-    Hello sent_hello = make_hello(out->node());
-    out->target.candidate_ips = candidate_ips(out->target.peer);
-    out->target.search_service = out->started_at - out->unconnected_since >= kServiceSearchDelay;
-    auto channel = co_await dialer_.dial(out->target, ConnectionPurpose::messages, sent_hello);
-    if (out->stopped || stopping_) break;
+Task<> PeerConnectionManager::run_dial_loop(std::shared_ptr<OutboundPeer> outbound) {
+  while (!outbound->stopped && !stopping_) {
+    outbound->started_at = steady_now();
+    outbound->redial_immediately = false;
+    Hello sent_hello = make_hello(outbound->node());
+    outbound->target.candidate_ips = candidate_ips(outbound->target.peer);
+    outbound->target.try_headless_service = outbound->started_at - outbound->unconnected_since >= kServiceSearchDelay;
+    auto channel = co_await dialer_.dial(outbound->target, ConnectionPurpose::messages, sent_hello);
+    if (outbound->stopped || stopping_) break;
     bool rejected = false;
     if (channel) {
-      out->denied_count = 0;
-      out->delay = kMinRedialDelay;
+      outbound->denied_count = 0;
+      outbound->delay = kMinRedialDelay;
       const SteadyTime connected = steady_now();
-      rejected = co_await run_connection(out, *std::move(channel), std::move(sent_hello));
-      out->started_at = steady_now();
+      rejected = co_await run_connection(outbound, *std::move(channel), std::move(sent_hello));
+      outbound->started_at = steady_now();
       // The next attempt shows whether the process has ended.
-      if (!rejected && out->started_at - connected >= kMaxRedialDelay) continue;
-    } else if (!out->redial_immediately) {
-      rejected = report_dial_failure(*out, channel.error());
-      out->redial_failed = true;
-      report_if_exited(*out, steady_now());
+      if (!rejected && outbound->started_at - connected >= kMaxRedialDelay) continue;
+    } else if (!outbound->redial_immediately) {
+      rejected = report_dial_failure(*outbound, channel.error());
+      outbound->redial_failed = true;
+      report_if_exited(*outbound, steady_now());
     }
-    if (out->redial_immediately) continue;
-    out->redial_timer.expires_at(out->started_at + (rejected ? kRejectedRedialDelay : out->delay));
-    out->delay = std::min(2 * out->delay, kMaxRedialDelay);
-    if (!out->stopped && !stopping_) co_await wait_for(out->redial_timer);
+    if (outbound->redial_immediately) continue;
+    outbound->redial_timer.expires_at(outbound->started_at + (rejected ? kRejectedRedialDelay : outbound->delay));
+    outbound->delay = std::min(2 * outbound->delay, kMaxRedialDelay);
+    if (!outbound->stopped && !stopping_) co_await wait_for(outbound->redial_timer);
   }
 }
 
 // Reports a failed attempt. True when the other node rejects this one.
-bool PeerConnectionManager::report_dial_failure(OutboundPeer& out, const Error& error) {
+bool PeerConnectionManager::report_dial_failure(OutboundPeer& outbound, const Error& error) {
   const bool unreachable = error.code == Code::unavailable || error.code == Code::timeout;
-  out.denied_count = unreachable ? 0 : out.denied_count + 1;
-  if (unreachable && steady_now() - out.warned_at >= kDialWarningInterval) {
-    out.warned_at = steady_now();
-    log.warn("cannot connect to a node", {{"error", error}});
+  outbound.denied_count = unreachable ? 0 : outbound.denied_count + 1;
+  if (unreachable && steady_now() - outbound.warned_at >= kDialWarningInterval) {
+    outbound.warned_at = steady_now();
+    kLog.warn("cannot connect to a node", {{"error", error}});
   }
   // A node that stops during the handshake can look as if it rejected the secret, but not twice in a row.
-  if (unreachable || (error.code == Code::permission_denied && out.denied_count < 2)) return false;
-  receiver_.on_rejected(out.target.peer, error);
+  if (unreachable || (error.code == Code::permission_denied && outbound.denied_count < 2)) return false;
+  receiver_.on_rejected(outbound.target.peer, error);
   return true;
 }
 
-void PeerConnectionManager::report_if_exited(OutboundPeer& out, SteadyTime now) {
-  if (!out.disconnected_at || stopping_ || incoming_.contains(out.node())) return;
-  if (!out.redial_failed && now - *out.disconnected_at < timeout_ / kRedialTimeoutDivisor) return;
-  out.disconnected_at.reset();
-  receiver_.on_peer_exited(out.node());
+void PeerConnectionManager::report_if_exited(OutboundPeer& outbound, SteadyTime now) {
+  if (!outbound.disconnected_at || stopping_ || inbound_connections_.contains(outbound.node())) return;
+  if (!outbound.redial_failed && now - *outbound.disconnected_at < timeout_ / kRedialTimeoutDivisor) return;
+  outbound.disconnected_at.reset();
+  receiver_.on_peer_exited(outbound.node());
 }
 
 // Runs until the connection ends. True when one side rejects the other.
-Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> out, std::unique_ptr<SecureChannel> channel,
+Task<bool> PeerConnectionManager::run_connection(std::shared_ptr<OutboundPeer> outbound, std::unique_ptr<SecureChannel> channel,
                                            Hello sent_hello) {
-  const Peer& peer = out->target.peer;
+  const Peer& peer = outbound->target.peer;
   const Hello& remote = channel->peer_hello();
   if (remote.rejection) {
-    receiver_.on_rejected({remote.info.node, peer.address}, *remote.rejection);
+    receiver_.on_rejected({remote.node_info.node_id, peer.address}, *remote.rejection);
     co_return true;
   }
-  if (remote.info.node != peer.id) {
+  if (remote.node_info.node_id != peer.id) {
     receiver_.on_rejected(peer, errors::OtherNodeAtAddress{
-                                .address = peer.address, .found = remote.info.node.text(), .expected = peer.id.text()});
+                                .address = peer.address, .found = remote.node_info.node_id.text(), .expected = peer.id.text()});
     co_return true;
   }
   auto accepted = validate_hello(remote);
   if (accepted && co_await is_node_id_taken(peer.id, remote.process_id)) accepted = fail(node_id_taken_error(remote));
-  if (out->stopped || stopping_) co_return false;
+  if (outbound->stopped || stopping_) co_return false;
 
   const auto queue = accepted ? queues_.open(peer.id) : nullptr;
   const auto connection = std::make_shared<PeerConnection>(io_, std::move(channel), std::move(sent_hello), *this, queues_,
                                                            queue, timeout_, clock_);
-  tasks_.spawn("speak to a node", PeerConnection::run_send(connection));
+  tasks_.spawn("speak to a node", PeerConnection::run_send_loop(connection));
   if (!accepted) {
-    report_cluster_mismatch(remote.info);
+    report_cluster_mismatch(remote.node_info);
     connection->reject(accepted.error());
-    co_await PeerConnection::run_receive(connection);
+    co_await PeerConnection::run_receive_loop(connection);
     co_return true;
   }
-  out->connection = connection;
-  out->disconnected_at.reset();
-  cache_address(*out);
+  outbound->connection = connection;
+  outbound->disconnected_at.reset();
+  cache_address(*outbound);
   // The connection of the node's previous process, if it was restarted.
-  if (const auto in = incoming_.find(peer.id);
-      in != incoming_.end() && in->second->peer_hello().process_id != connection->peer_hello().process_id) {
+  if (const auto in = inbound_connections_.find(peer.id);
+      in != inbound_connections_.end() && in->second->peer_hello().process_id != connection->peer_hello().process_id) {
     in->second->close();
   }
-  out->warned_at = {};
-  log.info("connected to a node", {{"node", peer.id.text()}, {"address", peer.address}});
-  receiver_.on_hello(connection->peer_hello().info);
+  outbound->warned_at = {};
+  kLog.info("connected to a node", {{"node", peer.id.text()}, {"address", peer.address}});
+  receiver_.on_hello(connection->peer_hello().node_info);
   broadcast_hello();
   connection->ping();
-  co_await PeerConnection::run_receive(connection);
+  co_await PeerConnection::run_receive_loop(connection);
 
   queues_.close(peer.id, queue);
-  out->connection.reset();
-  out->unconnected_since = steady_now();
+  outbound->connection.reset();
+  outbound->unconnected_since = steady_now();
   if (stopping_) co_return false;
-  const auto newer = outgoing_.find(peer.id);
-  if (newer == outgoing_.end() || !newer->second->connection) {
-    log.info("lost the connection to a node",
+  const auto newer = outbound_peers_.find(peer.id);
+  if (newer == outbound_peers_.end() || !newer->second->connection) {
+    kLog.info("lost the connection to a node",
              {{"node", peer.id.text()}, {"address", peer.address}, {"reason", connection->close_reason()}});
     receiver_.on_disconnected(peer.id);
   }
   if (!connection->was_rejected()) {
-    out->disconnected_at = steady_now();
-    out->redial_failed = false;
+    outbound->disconnected_at = steady_now();
+    outbound->redial_failed = false;
   }
   co_return connection->was_rejected();
 }
 
 // --- PeerConnection::Owner ---
 
-void PeerConnectionManager::on_message(PeerConnection& from, std::string message) {
-  if (!stopping_) receiver_.on_message(from.node(), std::move(message));
+void PeerConnectionManager::on_message(PeerConnection& connection, std::string message) {
+  if (!stopping_) receiver_.on_message(connection.peer_id(), std::move(message));
 }
 
-void PeerConnectionManager::on_partial_message(PeerConnection& from) {
-  if (!stopping_) receiver_.on_partial_message(from.node());
+void PeerConnectionManager::on_partial_message(PeerConnection& connection) {
+  if (!stopping_) receiver_.on_partial_message(connection.peer_id());
 }
 
 Result<> PeerConnectionManager::on_hello_changed(PeerConnection& connection) {
   if (stopping_) return {};
   TRYV(validate_hello(connection.peer_hello()));
-  receiver_.on_hello(connection.peer_hello().info);
-  update_dial_back(connection.node());
+  receiver_.on_hello(connection.peer_hello().node_info);
+  update_dial_back(connection.peer_id());
   return {};
 }
 
 void PeerConnectionManager::on_rejected(PeerConnection& connection, const Error& error) {
-  if (!stopping_) receiver_.on_rejected({connection.node(), connection.peer_hello().info.address}, error);
+  if (!stopping_) receiver_.on_rejected({connection.peer_id(), connection.peer_hello().node_info.address}, error);
 }
 
 // --- all connections ---
 
 void PeerConnectionManager::send_queued() {
-  for (const auto& [node, out] : outgoing_) {
-    if (out->connection) out->connection->wake();
+  for (const auto& [node, outbound] : outbound_peers_) {
+    if (outbound->connection) outbound->connection->wake_sender();
   }
 }
 
 void PeerConnectionManager::tick(SteadyTime now) {
   if (now - last_ping_at_ >= timeout_ / kPingsPerTimeout) {
     last_ping_at_ = now;
-    for (const auto& [node, out] : outgoing_) {
-      if (out->connection) out->connection->ping();
+    for (const auto& [node, outbound] : outbound_peers_) {
+      if (outbound->connection) outbound->connection->ping();
     }
   }
-  for (const auto& [node, connection] : incoming_)
+  for (const auto& [node, connection] : inbound_connections_)
     connection->close_if_idle(kIdleTimeoutFactor * timeout_, now);
-  for (const auto& [node, out] : outgoing_)
-    report_if_exited(*out, now);
+  for (const auto& [node, outbound] : outbound_peers_)
+    report_if_exited(*outbound, now);
 }
 
 void PeerConnectionManager::stop() {
   stopping_ = true;
-  for (const auto& [node, out] : outgoing_) {
-    out->redial_timer.cancel();
-    out->target.cancel_dial();
+  for (const auto& [node, outbound] : outbound_peers_) {
+    outbound->redial_timer.cancel();
+    outbound->target.cancel_dial();
   }
 }
 

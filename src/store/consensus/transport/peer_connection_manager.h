@@ -29,15 +29,15 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
  public:
   // All references must stay valid, and `tasks` must have ended before this is destroyed.
   PeerConnectionManager(asio::io_context& io, TaskGroup& tasks, Dialer& dialer, SendQueues& queues,
-                  UnauthenticatedConnections& unauthenticated, NodeInfo self, Network::Receiver& receiver,
-                  std::chrono::milliseconds timeout, SynchronizedClock* clock, Path addresses_file);
+                  UnauthenticatedConnections& unauthenticated, NodeInfo local_info, Network::Receiver& receiver,
+                  std::chrono::milliseconds timeout, SynchronizedClock* clock, Path address_cache_file);
   ~PeerConnectionManager();
 
   void set_peers(const std::vector<Peer>& peers);
-  void set_local_info(NodeInfo self);
-  void reject(const NodeId& node, const Error& error);
+  void set_local_info(NodeInfo info);
+  void reject_peer(const NodeId& node, const Error& error);
   // Serves an authenticated incoming connection until it ends.
-  Task<> serve_incoming(std::unique_ptr<SecureChannel> channel, std::string address);
+  Task<> serve_inbound(std::unique_ptr<SecureChannel> channel, std::string remote_address);
 
   // The hello for that node, which may contain a refusal.
   Hello make_hello(const NodeId& node) const;
@@ -52,8 +52,8 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   struct OutboundPeer;
 
   // PeerConnection::Delegate
-  void on_message(PeerConnection& from, std::string message) override;
-  void on_partial_message(PeerConnection& from) override;
+  void on_message(PeerConnection& connection, std::string message) override;
+  void on_partial_message(PeerConnection& connection) override;
   Result<> on_hello_changed(PeerConnection& connection) override;
   void on_rejected(PeerConnection& connection, const Error& error) override;
 
@@ -62,12 +62,12 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   void update_dial_back(const NodeId& node);  // decides whether to dial back
   void broadcast_hello();
   void redial_now(const NodeId& node);
-  Task<> run_dial_loop(std::shared_ptr<OutboundPeer> out);
-  Task<bool> run_connection(std::shared_ptr<OutboundPeer> out, std::unique_ptr<SecureChannel> channel, Hello sent_hello);
+  Task<> run_dial_loop(std::shared_ptr<OutboundPeer> outbound);
+  Task<bool> run_connection(std::shared_ptr<OutboundPeer> outbound, std::unique_ptr<SecureChannel> channel, Hello sent_hello);
   std::optional<asio::ip::address> find_source_ip(const Peer& peer) const;
-  void cache_address(OutboundPeer& out);
-  bool report_dial_failure(OutboundPeer& out, const Error& error);
-  void report_if_exited(OutboundPeer& out, SteadyTime now);
+  void cache_address(OutboundPeer& outbound);
+  bool report_dial_failure(OutboundPeer& outbound, const Error& error);
+  void report_if_exited(OutboundPeer& outbound, SteadyTime now);
   Task<bool> is_node_id_taken(NodeId node, std::string process_id);
   bool is_cluster_mismatch(const NodeInfo& remote) const;
   void report_cluster_mismatch(const NodeInfo& remote);
@@ -79,7 +79,7 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   Dialer& dialer_;
   SendQueues& queues_;
   UnauthenticatedConnections& unauthenticated_;
-  NodeInfo self_;
+  NodeInfo local_info_;
   Network::Receiver& receiver_;
   const std::chrono::milliseconds timeout_;
   SynchronizedClock* const clock_;
@@ -87,8 +87,8 @@ class PeerConnectionManager final : public PeerConnection::Delegate {
   PeerAddressCache address_cache_;
   bool stopping_ = false;
   SteadyTime last_ping_at_{};
-  std::map<NodeId, std::shared_ptr<OutboundPeer>> outgoing_;
-  std::map<NodeId, std::shared_ptr<PeerConnection>> incoming_;
+  std::map<NodeId, std::shared_ptr<OutboundPeer>> outbound_peers_;
+  std::map<NodeId, std::shared_ptr<PeerConnection>> inbound_connections_;
 };
 
 }  // namespace cc::consensus

@@ -66,14 +66,14 @@ class RawClient {
   std::optional<boost::asio::ssl::stream<tcp::socket&>> tls_;
 };
 
-class Proxy {
+class InterceptingProxy {
  public:
   using tcp = boost::asio::ip::tcp;
   // Called with all data in both directions, and may change it. Returns false to close the connection after this data.
   using Interceptor = std::function<bool(bool from_dialer, std::string& bytes)>;
 
-  Proxy(std::string listen, std::string upstream, Interceptor interceptor = {}) : upstream_(std::move(upstream)), interceptor_(std::move(interceptor)) {
-    const auto host_port = parse_host_and_port(listen).value();
+  InterceptingProxy(std::string listen_address, std::string upstream_address, Interceptor interceptor = {}) : upstream_address_(std::move(upstream_address)), interceptor_(std::move(interceptor)) {
+    const auto host_port = parse_host_and_port(listen_address).value();
     const tcp::endpoint endpoint(boost::asio::ip::make_address(host_port.host), host_port.port);
     acceptor_.open(endpoint.protocol());
     acceptor_.set_option(tcp::acceptor::reuse_address(true));
@@ -94,7 +94,7 @@ class Proxy {
 
  private:
   void relay(tcp::socket& dialer, std::stop_token stop) {
-    const auto host_port = parse_host_and_port(upstream_).value();
+    const auto host_port = parse_host_and_port(upstream_address_).value();
     boost::asio::io_context io;
     tcp::socket node(io);
     boost::system::error_code error;
@@ -125,7 +125,7 @@ class Proxy {
     }
   }
 
-  const std::string upstream_;
+  const std::string upstream_address_;
   const Interceptor interceptor_;
   boost::asio::io_context io_;
   tcp::acceptor acceptor_{io_};

@@ -32,7 +32,7 @@ Error authentication_error() {
 
 SecureChannel::SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof)
     : node_socket_(std::move(node_socket)),
-      proof_(std::move(proof)),
+      auth_proof_(std::move(proof)),
       last_contact_(SteadyTime::clock::now()),
       buffer_(std::make_unique_for_overwrite<char[]>(kReadBufferBytes)) {}
 
@@ -57,7 +57,7 @@ Task<ChannelResult> SecureChannel::dial(std::unique_ptr<NodeSocket> node_socket,
 
 Task<ChannelResult> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socket, std::string secret,
                                     std::string previous_secret) {
-  CO_TRY(const bool tls, co_await node_socket->is_tls());
+  CO_TRY(const bool tls, co_await node_socket->detect_tls());
   if (!tls) co_return fail(errors::PeerIsNoNode{});
   if (auto handshake = co_await node_socket->handshake(ConnectionSide::acceptor); !handshake) {
     const Code code = handshake.error().code;
@@ -81,7 +81,7 @@ Task<ChannelResult> SecureChannel::accept(std::unique_ptr<NodeSocket> node_socke
 // --- both ---
 
 Task<Result<>> SecureChannel::send_hello(const Hello& hello) {
-  std::string out = std::exchange(proof_, {});
+  std::string out = std::exchange(auth_proof_, {});
   append_record(RecordType::hello, encode(hello), out);
   co_return co_await node_socket_->write(out);
 }
@@ -91,9 +91,9 @@ Task<Result<>> SecureChannel::read_hello() {
   if (first.type != RecordType::hello) co_return fail(errors::PeerSentNoHello{});
   CO_TRY(peer_hello_, decode_hello(first.content));
   if (const auto certificate = node_socket_->peer_certificate()) {
-    const std::string& node = peer_hello_.info.node.text();
+    const std::string& node = peer_hello_.node_info.node_id.text();
     if (!certificate->has_name(node)) co_return fail(errors::PeerCertificateOfOtherNode{.node = node});
-    if (std::ranges::count(certificate->organizational_units, kObserverOrgUnit) > 0) peer_hello_.info.observer_only = true;
+    if (std::ranges::count(certificate->organizational_units, kObserverOrgUnit) > 0) peer_hello_.node_info.observer_only = true;
   }
   co_return Result<>{};
 }
@@ -102,7 +102,7 @@ Task<Result<Record>> SecureChannel::read_record() {
   for (;;) {
     CO_TRY(auto record, pop_record());
     if (record && !is_unknown_record_type(record->type)) co_return *std::move(record);
-    if (!record) CO_TRYV(co_await receive());
+    if (!record) CO_TRYV(co_await fill_read_buffer());
   }
 }
 
@@ -113,9 +113,9 @@ Task<Result<>> SecureChannel::write_record(RecordType type, std::string_view con
   co_return co_await node_socket_->write(record);
 }
 
-Task<Result<>> SecureChannel::receive() {
+Task<Result<>> SecureChannel::fill_read_buffer() {
   CO_TRY(const std::size_t bytes_read, co_await node_socket_->read_some(buffer_.get(), kReadBufferBytes));
-  records_.input().append(buffer_.get(), bytes_read);
+  record_reader_.input_buffer().append(buffer_.get(), bytes_read);
   last_contact_ = SteadyTime::clock::now();
   co_return Result<>{};
 }

@@ -36,22 +36,22 @@ class SecureChannel {
   Task<Result<>> write_record(RecordType type, std::string_view content);  // requires: content.size() <= kMaxControlRecordBytes
 
   // next() in steps, for callers that handle the records on another thread. One at a time.
-  Task<Result<>> receive();  // waits for bytes
+  Task<Result<>> fill_read_buffer();  // waits for bytes
   Result<std::optional<Record>> pop_record() {
-    return records_.next();
+    return record_reader_.next();
   }  // a complete record, if there is one. Any thread
-  bool has_partial_message() const { return records_.has_partial_message(); }
+  bool has_partial_message() const { return record_reader_.has_partial_message(); }
 
  private:
   SecureChannel(std::unique_ptr<NodeSocket> node_socket, std::string proof);
   Task<Result<>> read_hello();
 
   std::unique_ptr<NodeSocket> node_socket_;
-  std::string proof_;  // authentication of this node, until it is sent
+  std::string auth_proof_;  // authentication of this node, until it is sent
   Hello peer_hello_;
   SteadyTime last_contact_;
   std::unique_ptr<char[]> buffer_;
-  RecordReader records_;
+  RecordReader record_reader_;
 };
 
 }  // namespace cc::consensus

@@ -6,13 +6,13 @@
 
 namespace cc::consensus {
 
-void SendQueues::Usage::add(std::size_t size) {
-  (size < kLargeMessageBytes ? small_bytes : large_bytes) += size;
-  ++messages;
+void SendQueues::Usage::add(std::size_t message_bytes) {
+  (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes : large_message_bytes) += message_bytes;
+  ++message_count;
 }
 
-bool SendQueues::Usage::has_capacity_for(std::size_t size) const {
-  return messages < kMaxMessages && (size < kLargeMessageBytes ? small_bytes < kMaxSmallBytes : large_bytes < kMaxLargeBytes);
+bool SendQueues::Usage::has_capacity_for(std::size_t message_bytes) const {
+  return message_count < kMaxQueuedMessages && (message_bytes < kLargeMessageThresholdBytes ? small_message_bytes < kMaxQueuedSmallBytes : large_message_bytes < kMaxQueuedLargeBytes);
 }
 
 bool SendQueues::enqueue(const NodeId& to, std::string message) {
@@ -20,9 +20,9 @@ bool SendQueues::enqueue(const NodeId& to, std::string message) {
   const auto found = queues_.find(to);
   if (found == queues_.end()) return false;
   SendQueue& queue = *found->second;
-  if (!queue.unsent.has_capacity_for(message.size())) return false;
-  queue.unsent.add(message.size());
-  queue.waiting.push_back(std::move(message));
+  if (!queue.unsent_usage.has_capacity_for(message.size())) return false;
+  queue.unsent_usage.add(message.size());
+  queue.messages.push_back(std::move(message));
   return !std::exchange(wakeup_pending_, true);
 }
 
@@ -47,14 +47,14 @@ void SendQueues::close(const NodeId& node, const std::shared_ptr<SendQueue>& que
 void SendQueues::drain(SendQueue& queue, std::vector<std::string>& out) {
   CHECK(out.empty(), out.size());
   const std::lock_guard lock(mutex_);
-  out.swap(queue.waiting);
+  out.swap(queue.messages);
 }
 
 void SendQueues::mark_sent(SendQueue& queue, const Usage& usage) {
   const std::lock_guard lock(mutex_);
-  queue.unsent.small_bytes -= usage.small_bytes;
-  queue.unsent.large_bytes -= usage.large_bytes;
-  queue.unsent.messages -= usage.messages;
+  queue.unsent_usage.small_message_bytes -= usage.small_message_bytes;
+  queue.unsent_usage.large_message_bytes -= usage.large_message_bytes;
+  queue.unsent_usage.message_count -= usage.message_count;
 }
 
 }  // namespace cc::consensus

@@ -16,21 +16,21 @@ class SendQueues {
  public:
   // Limits for each node. A message is accepted below them, whatever its size. Large messages have a limit of their
   // own: on a thin link one takes minutes, and the heartbeats and entries behind it must not be dropped for that.
-  static constexpr std::size_t kLargeMessageBytes = 4u << 20;
-  static constexpr std::size_t kMaxSmallBytes = 64u << 20, kMaxLargeBytes = 128u << 20, kMaxMessages = 65536;
+  static constexpr std::size_t kLargeMessageThresholdBytes = 4u << 20;
+  static constexpr std::size_t kMaxQueuedSmallBytes = 64u << 20, kMaxQueuedLargeBytes = 128u << 20, kMaxQueuedMessages = 65536;
 
   // Messages, as the limits count them.
   struct Usage {
-    std::size_t small_bytes = 0, large_bytes = 0, messages = 0;
-    void add(std::size_t size);
-    bool has_capacity_for(std::size_t size) const;
+    std::size_t small_message_bytes = 0, large_message_bytes = 0, message_count = 0;
+    void add(std::size_t message_bytes);
+    bool has_capacity_for(std::size_t message_bytes) const;
   };
 
   // The queue of one connection.
   class SendQueue {
     friend class SendQueues;
-    std::vector<std::string> waiting;
-    Usage unsent;
+    std::vector<std::string> messages;
+    Usage unsent_usage;
   };
 
   // Any thread. Drops the message if there is no queue for the node, or if it is full. True: the caller must wake the

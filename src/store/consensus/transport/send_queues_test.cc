@@ -39,12 +39,12 @@ TEST_F(SendQueuesTest, DropsMessagesWithoutAReceiver) {
 
 TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
   const auto queue = queues.open(1);
-  for (std::size_t i = 0; i < SendQueues::kMaxMessages + 5; ++i)
+  for (std::size_t i = 0; i < SendQueues::kMaxQueuedMessages + 5; ++i)
     queues.enqueue(1, "x");
-  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxMessages);
+  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxQueuedMessages);
   queues.enqueue(1, "x");
   EXPECT_TRUE(taken(*queue).empty());  // the taken messages are not sent yet
-  queues.mark_sent(*queue, {.small_bytes = 1, .messages = 1});
+  queues.mark_sent(*queue, {.small_message_bytes = 1, .message_count = 1});
   queues.enqueue(1, "y");
   EXPECT_EQ(taken(*queue), std::vector<std::string>{"y"});
 }
@@ -52,17 +52,17 @@ TEST_F(SendQueuesTest, AcceptsMessagesAgainAfterSending) {
 TEST_F(SendQueuesTest, LimitsTheBytesOfSmallMessages) {
   const auto queue = queues.open(1);
   constexpr std::size_t kSize = 1u << 20;
-  for (std::size_t i = 0; i < SendQueues::kMaxSmallBytes / kSize; ++i)
+  for (std::size_t i = 0; i < SendQueues::kMaxQueuedSmallBytes / kSize; ++i)
     queues.enqueue(1, std::string(kSize, 'x'));
   queues.enqueue(1, "does not fit");
-  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxSmallBytes / kSize);
+  EXPECT_EQ(taken(*queue).size(), SendQueues::kMaxQueuedSmallBytes / kSize);
 }
 
 TEST_F(SendQueuesTest, LargeMessagesTakeNoRoomFromSmallOnes) {
   const auto queue = queues.open(1);
   for (int i = 0; i < 2; ++i)
-    queues.enqueue(1, std::string(SendQueues::kMaxLargeBytes / 2, 'x'));
-  queues.enqueue(1, std::string(SendQueues::kLargeMessageBytes, 'x'));  // does not fit
+    queues.enqueue(1, std::string(SendQueues::kMaxQueuedLargeBytes / 2, 'x'));
+  queues.enqueue(1, std::string(SendQueues::kLargeMessageThresholdBytes, 'x'));  // does not fit
   queues.enqueue(1, "a heartbeat");
   const auto messages = taken(*queue);
   ASSERT_EQ(messages.size(), 3u);

@@ -124,7 +124,7 @@ Task<Result<>> receive_snapshot_file(SecureChannel& channel, std::string_view na
   FileReceiver receiver(std::move(file), channel);
   SteadyTime last_keepalive_at = steady_now();
   for (bool finished = false; !finished;) {
-    CO_TRYV(co_await channel.receive());
+    CO_TRYV(co_await channel.fill_read_buffer());
     if (channel.last_contact() - last_keepalive_at >= keepalive_interval) {
       last_keepalive_at = channel.last_contact();
       CO_TRYV(co_await channel.write_record(RecordType::pong, {}));

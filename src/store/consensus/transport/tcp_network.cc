@@ -42,7 +42,7 @@ constexpr std::size_t kWorkers = 2;
 constexpr int kStallTimeoutFactor = 4;  // multiple of the timeout after which a file transfer without progress ends
 
 Result<TlsContextPtr> load_node_tls(const NetworkOptions& options, const NodeId& self) {
-  TRY(auto tls, load_tls(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
+  TRY(auto tls, load_tls_context(options.tls_certificate_file, options.tls_key_file, options.tls_ca_file, options.secret,
                          options.previous_secret));
   if (const auto certificate = certificate_info(tls->native_handle()); certificate && !certificate->has_name(self.text()))
     return fail(errors::RaftCertificateLacksNodeId{.file = options.tls_certificate_file.string(), .node = self.text()});
@@ -59,12 +59,12 @@ class TcpNetwork final : public Network {
  public:
   TcpNetwork(NetworkOptions options, TlsContextPtr tls, NodeInfo self, Receiver& receiver)
       : options_(std::move(options)),
-        node_(self.node),
+        node_(self.node_id),
         tls_(std::move(tls)),
         expires_(tls_expiry(tls_)),
         dialer_(io_, node_sockets_, tls_, options_.secret, options_.timeout),
         connections_(io_, tasks_, dialer_, queues_, unauthenticated_, std::move(self), receiver, options_.timeout,
-                     options_.clock, options_.addresses_file) {}
+                     options_.clock, options_.address_cache_file) {}
   ~TcpNetwork() override;
 
   Result<> listen();
@@ -76,8 +76,8 @@ class TcpNetwork final : public Network {
   void set_local_info(NodeInfo self) override {
     inbox_.post([this, self = std::move(self)]() mutable { connections_.set_local_info(std::move(self)); });
   }
-  void reject(NodeId node, Error error) override {
-    inbox_.post([this, node = std::move(node), error = std::move(error)] { connections_.reject(node, error); });
+  void reject_peer(NodeId node, Error error) override {
+    inbox_.post([this, node = std::move(node), error = std::move(error)] { connections_.reject_peer(node, error); });
   }
   void send(NodeId to, std::string message) override;
   void fetch_file(const Peer& from, std::string name, Path destination, DoneCallback callback) override {
@@ -166,7 +166,7 @@ Result<> TcpNetwork::listen() {
   // The name of a new pod is unknown, or has its old address, for as long as DNS keeps answers.
   if (is_name && options_.allow_wildcard_fallback &&
       (unresolved || error == boost::system::errc::address_not_available)) {
-    log.warn(
+    kLog.warn(
         "the name of this node does not resolve to this machine yet; listening on all addresses for the other nodes",
         {{"address", options_.listen_address}, {"reason", error.message()}});
     error = listen_on({tcp::v6(), host_port.port});
@@ -226,7 +226,7 @@ Task<> TcpNetwork::sweep() {
 
 void TcpNetwork::send(NodeId to, std::string message) {
   if (message.size() > kMaxMessageBytes) {
-    log.error("dropped a message to a node: it is too long", {{"node", to.text()}, {"bytes", message.size()}});
+    kLog.error("dropped a message to a node: it is too long", {{"node", to.text()}, {"bytes", message.size()}});
     return;
   }
   if (!queues_.enqueue(to, std::move(message))) return;
@@ -269,14 +269,14 @@ Task<> TcpNetwork::serve(Socket socket, std::string address) {
   } else if ((*channel)->purpose() == ConnectionPurpose::file) {
     co_await serve_file(*std::move(channel));
   } else {
-    co_await connections_.serve_incoming(*std::move(channel), std::move(address));
+    co_await connections_.serve_inbound(*std::move(channel), std::move(address));
   }
 }
 
 // --- files ---
 
 Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
-  const NodeId node = channel->peer_hello().info.node;
+  const NodeId node = channel->peer_hello().node_info.node_id;
   Hello self = connections_.make_hello(node);
   if (auto accepted = connections_.validate_hello(channel->peer_hello()); !accepted) self.rejection = std::move(accepted).error();
   const bool rejected = self.rejection.has_value();
@@ -289,7 +289,7 @@ Task<> TcpNetwork::serve_file(std::unique_ptr<SecureChannel> channel) {
   channel->node_socket().set_stall_timeout(kStallTimeoutFactor * options_.timeout);
   channel->node_socket().set_deadline(std::nullopt);
   if (auto sent = co_await send_snapshot_file(*channel, options_.snapshot_dir, workers()); !sent && !stopping_) {
-    log.warn("sending a file to another node failed", {{"node", node.text()}, {"error", sent.error()}});
+    kLog.warn("sending a file to another node failed", {{"node", node.text()}, {"error", sent.error()}});
   }
 }
 
@@ -307,8 +307,8 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destinat
   const Hello& remote = channel->peer_hello();
   if (remote.rejection) co_return std::unexpected(*remote.rejection);
   CO_TRYV(connections_.validate_hello(remote));
-  if (remote.info.node != from.id) {
-    co_return fail(errors::FileSourceIsOtherNode{.address = from.address, .node = remote.info.node.text()});
+  if (remote.node_info.node_id != from.id) {
+    co_return fail(errors::FileSourceIsOtherNode{.address = from.address, .node = remote.node_info.node_id.text()});
   }
   channel->node_socket().set_stall_timeout(kStallTimeoutFactor * options_.timeout);
   auto result = co_await receive_snapshot_file(*channel, name, destination, options_.timeout, workers());
@@ -318,12 +318,12 @@ Task<Result<>> TcpNetwork::fetch_from(Peer from, std::string name, Path destinat
 
 }  // namespace
 
-Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo self, Network::Receiver& receiver) {
+Result<std::unique_ptr<Network>> make_tcp_network(NetworkOptions options, NodeInfo local_info, Network::Receiver& receiver) {
   if (options.secret.empty()) {
     return fail(errors::RaftSecretNeeded{});
   }
-  TRY(auto tls, load_node_tls(options, self.node));
-  auto network = std::make_unique<TcpNetwork>(std::move(options), std::move(tls), std::move(self), receiver);
+  TRY(auto tls, load_node_tls(options, local_info.node_id));
+  auto network = std::make_unique<TcpNetwork>(std::move(options), std::move(tls), std::move(local_info), receiver);
   TRYV(network->listen());
   network->start();
   return network;

@@ -23,7 +23,7 @@ using TlsContextPtr = std::shared_ptr<TlsContext>;
 
 // A context for both sides of connections. invalid_argument if a file is invalid or missing. Dialers use
 // `secret`; acceptors also accept `previous_secret`.
-Result<TlsContextPtr> load_tls(const Path& certificate_file, const Path& key_file, const Path& ca_file,
+Result<TlsContextPtr> load_tls_context(const Path& certificate_file, const Path& key_file, const Path& ca_file,
                                std::string_view secret, std::string_view previous_secret = {});
 bool has_certificate(const TlsContext& context);
 

@@ -43,7 +43,7 @@ void UnauthenticatedConnections::warn_throttled(const std::string& address, std:
   const auto before = warned_at_.find(address);
   if (before == warned_at_.end() ? warned_at_.size() >= kMaxAddresses : now - before->second < kWarningInterval) return;
   warned_at_[address] = now;
-  log.warn("closed a connection to the port for other nodes", {{"address", address}, {"reason", reason}});
+  kLog.warn("closed a connection to the port for other nodes", {{"address", address}, {"reason", reason}});
 }
 
 }  // namespace cc::consensus

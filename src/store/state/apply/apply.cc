@@ -71,7 +71,7 @@ Result<> dispatch(ApplyContext& context) {
     case log::Command::kPutTokenKeys:
       return apply(context, command.put_token_keys());
     case log::Command::kWriteProbe:
-      context.cursor.changes.probe_ids.push_back(command.write_probe().id());
+      context.apply_state.pending_changes.write_probe_ids.push_back(command.write_probe().id());
       return {};
     case log::Command::kPutKeyring:
       return apply(context, command.put_keyring());
@@ -151,56 +151,56 @@ Result<std::string> replay_outcome(const log::Outcome& outcome) {
 
 }  // namespace
 
-Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const Options& options,
+Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
                                   std::string_view bytes) {
   alignas(8) std::array<char, 2048> memory;  // for the objects of a usual publish
   google::protobuf::Arena arena(memory.data(), memory.size());
-  log::Command& command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
-  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
+  log::Command& encoded_command = *google::protobuf::Arena::CreateMessage<log::Command>(&arena);
+  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return fail(errors::LogEntryInvalid{});
   // Ignoring it would make this node's state differ from that of the others.
-  if (command.operation_case() == log::Command::OPERATION_NOT_SET || declared_version(command) > options.supported_version) {
+  if (encoded_command.operation_case() == log::Command::OPERATION_NOT_SET || declared_version(encoded_command) > options.supported_command_version) {
     return fail(errors::CommandUnknown{});
   }
 
-  ApplyContext context(database, cursor, options, command);
-  auto previous = cursor.idempotency_keys.find(database, options, command);
+  ApplyContext context(database, apply_state, options, encoded_command);
+  auto previous = apply_state.idempotency_store.find(database, options, encoded_command);
   if (previous && *previous) {
     log::Outcome& outcome = **previous;
     outcome.set_is_duplicate(true);
     return outcome.SerializeAsString();
   }
   const bool id_used_before = !previous;
-  if (id_used_before) context.set_action(AuditAction::request, command.idempotency_key());
-  const std::uint64_t audited_before = cursor.last_audit_id;
+  if (id_used_before) context.set_audit_action(AuditAction::request, encoded_command.idempotency_key());
+  const std::uint64_t audited_before = apply_state.last_audit_id;
   Result<> result = id_used_before ? Result<>(fail(std::move(previous).error())) : dispatch(context);
   if (result) record_encryption_key_use(context);
-  if (can_change_rules(command)) cursor.change_rules = ChangeRulesCache();
+  if (can_change_rules(encoded_command)) apply_state.change_rules = ChangeRulesCache();
   if (!result) {
-    if (!context.outdated) context.audit_rejection(result.error());
+    if (!context.is_outdated) context.audit_rejection(result.error());
     context.outcome = error_to_outcome(result.error());
   }
-  if (cursor.timeline.empty() && !cursor.position.cluster_id.empty())
-    cursor.timeline = assign_timeline_id(database, bytes, from_unix_ms(command.time_ms()));
+  if (apply_state.timeline_id.empty() && !apply_state.position.cluster_id.empty())
+    apply_state.timeline_id = assign_timeline_id(database, bytes, from_unix_ms(encoded_command.time_ms()));
   write_change_log(context);
-  context.outcome.set_revision(cursor.position.revision);
+  context.outcome.set_revision(apply_state.position.revision);
   std::string outcome = context.outcome.SerializeAsString();
-  cursor.audit_quotas.enforce_limits(context, audited_before);
-  if (!id_used_before && !context.outdated) cursor.idempotency_keys.insert(database, options, command, outcome);
+  apply_state.audit_quotas.enforce_limits(context, audited_before);
+  if (!id_used_before && !context.is_outdated) apply_state.idempotency_store.insert(database, options, encoded_command, outcome);
   return outcome;
 }
 
 Result<std::string> dry_run_command(Database& database, std::string_view bytes) {
   constexpr int kPrimaryCode = 0xff;
   CHECK(sqlite3_db_readonly(database.handle(), "main") == 1);  // otherwise the command would change this node's state
-  log::Command command;
-  if (!command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+  log::Command encoded_command;
+  if (!encoded_command.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Code::internal, "a command that cannot be read was to be checked");
-  ApplyCursor cursor = read_dry_run_cursor(database);
-  const Options options;
-  ApplyContext context(database, cursor, options, command);
-  if (!command.idempotency_key().empty()) {
-    cursor.idempotency_keys.load_for_command(database, command);
-    TRY(const auto previous, cursor.idempotency_keys.find(database, options, command));
+  ApplyState apply_state = read_dry_run_apply_state(database);
+  const StateOptions options;
+  ApplyContext context(database, apply_state, options, encoded_command);
+  if (!encoded_command.idempotency_key().empty()) {
+    apply_state.idempotency_store.load_for_command(database, encoded_command);
+    TRY(const auto previous, apply_state.idempotency_store.find(database, options, encoded_command));
     if (previous) return replay_outcome(*previous);
   }
   try {

@@ -6,18 +6,18 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/state.h"
 
 namespace cc::state {
 
 // Returns the encoded outcome. An Error is not a refusal: the command is damaged, or from a newer version.
-Result<std::string> apply_command(Database& database, ApplyCursor& cursor, const Options& options,
-                                  std::string_view command);
+Result<std::string> apply_command(Database& database, ApplyState& apply_state, const StateOptions& options,
+                                  std::string_view encoded_command);
 
 // Returns the refusal that applying the command now would cause, also because of its idempotency key: the key of
 // another request, or of an earlier one that was refused. Otherwise the encoded log::Outcome, of which only
 // `dependents` is complete. Changes nothing. requires: the connection is read-only
-Result<std::string> dry_run_command(Database& database, std::string_view command);
+Result<std::string> dry_run_command(Database& database, std::string_view encoded_command);
 
 }  // namespace cc::state

@@ -23,17 +23,17 @@ Result<> apply(ApplyContext& context, const log::RecordKeyUses& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::WarnKeyExpiry& op) {
-  context.set_action(AuditAction::key_expiring, op.id());
+  context.set_audit_action(AuditAction::key_expiring, op.id());
   boost::json::object after;
   {
-    Rows rows = context.db.query(
+    RowCursor rows = context.db.query(
         "SELECT name, expires, environment, applications, created_by FROM access_key "
         "WHERE id = ? AND revoked = 0 AND warned = 0 AND expires IS NOT NULL",
         op.id());
     if (!rows.next()) return {};
-    const std::vector<std::string> applications = LineListCodec::parse(rows.get_view(3));
+    const std::vector<std::string> applications = LineListCodec::parse(rows.get_string_view(3));
     after["name"] = rows.get_string(0);
-    after["expires"] = format_time(rows.get_time(1));
+    after["expires"] = format_timestamp(rows.get_timestamp(1));
     after["environment"] = rows.get_string(2);
     after["applications"] = boost::json::array(applications.begin(), applications.end());
     after["created_by"] = rows.get_string(4);

@@ -11,7 +11,7 @@ namespace {
 
 // The number of the last record that the state has from this journal.
 std::uint64_t journal_position(ApplyContext& context, const std::string& journal) {
-  Rows rows = context.db.query("SELECT number FROM journal_position WHERE node = ? AND journal = ?",
+  RowCursor rows = context.db.query("SELECT number FROM journal_position WHERE node = ? AND journal = ?",
                                context.command.proposer(), journal);
   return rows.next() ? rows.get_uint(0) : 0;
 }
@@ -28,12 +28,12 @@ void store_audit_record(ApplyContext& context, const log::RecordAudit::Record& r
        .target = record.target(),
        .outcome = record.outcome(),
        .message = record.message(),
-       .after = record.release_number() == 0 ? "" : to_json_string({{"version", record.release_number()}}),
-       .count = std::max<std::uint64_t>(record.count(), 1),
+       .after_json = record.release_number() == 0 ? "" : to_json_string({{"version", record.release_number()}}),
+       .attempt_count = std::max<std::uint64_t>(record.count(), 1),
        .node = format_audit_node(context.command, record.forwarded_by())},
-      is_retained ? std::string(kRetainedAuditBucket) : select_attempt_bucket(record.owner().empty() ? record.actor() : record.owner()));
+      is_retained ? std::string(kRetainedAuditBucket) : select_attempt_audit_bucket(record.owner().empty() ? record.actor() : record.owner()));
   if (is_done && record.action() == AuditAction::login)
-    context.cursor.changes.logins.push_back({.user = record.actor(), .client_ip = record.client_ip()});
+    context.apply_state.pending_changes.logins.push_back({.user = record.actor(), .client_ip = record.client_ip()});
 }
 
 }  // namespace

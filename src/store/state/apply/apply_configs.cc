@@ -23,8 +23,8 @@ namespace cc::state {
 namespace {
 
 void audit_release(ApplyContext& context, AuditAction action, const std::optional<LatestRelease>& before) {
-  const Release& release = *context.cursor.changes.events.back().release;
-  context.audit_change(action, release.address_text, state::describe(before), state::describe(release));
+  const Release& release = *context.apply_state.pending_changes.events.back().release;
+  context.audit_change(action, release.address_text, state::to_audit_json(before), state::to_audit_json(release));
 }
 
 Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned) {
@@ -33,7 +33,7 @@ Result<> fill_from_draft(ApplyContext& context, const log::PublishConfigs::Item&
   auto draft = find_draft(context.db, address);
   if (!draft) return fail(errors::NoDraftToPublish{.key = address});
   if (item.has_expected_draft()) TRYV(check_draft_precondition(context, &item.expected_draft(), false, address, draft));
-  if (item.require_current_base() && !item.has_expected()) TRYV(check_draft_base(context, *draft, planned.before));
+  if (item.require_current_base() && !item.has_expected()) TRYV(check_draft_base_unchanged(context, *draft, planned.before));
   // Both must be equal: the same bytes may be valid YAML and invalid JSON.
   if (item.md5() != draft->md5 || item.format() != to_string(draft->format)) {
     return fail(errors::DraftSavedMeanwhile{.key = address});
@@ -65,7 +65,7 @@ void make_tombstone(const LatestRelease& current, Release& release) {
 // Whether the same content is already published. `same_content_revision`: the revision of a secret release that has the same content.
 // After a change of the encryption key, its encrypted bytes are others.
 bool is_already_published(const std::optional<LatestRelease>& current, const Release& release, Revision same_content_revision = 0) {
-  return is_live(current) &&
+  return is_published(current) &&
          (current->sha256 == release.sha256 || (release.secret && current->revision == same_content_revision)) &&
          current->format == to_string(release.format) && current->secret == release.secret;
 }
@@ -77,12 +77,12 @@ Result<> plan_declared_type(ApplyContext& context, const log::PublishConfigs::It
   release.encrypted_data_key = item.encrypted_data_key();
   if (!before || !release.encrypted_data_key.empty()) return {};
   if (release.rolled_back_from && release.declared_type.empty()) {
-    Rows rows = context.db.query(
+    RowCursor rows = context.db.query(
         "SELECT declared_type, encrypted_data_key FROM release WHERE config = ? AND version = ? AND deleted = 0",
         before->config_id, *release.rolled_back_from);
     if (rows.next()) {
-      release.declared_type = rows.get_view(0).empty() ? to_string(release.format) : rows.get_view(0);
-      release.encrypted_data_key = rows.get_view(1);
+      release.declared_type = rows.get_string_view(0).empty() ? to_string(release.format) : rows.get_string_view(0);
+      release.encrypted_data_key = rows.get_string_view(1);
     } else if (!before->encrypted_data_key.empty()) {
       return fail(errors::DataKeyWouldBeLost{.key = release.address_text});
     }
@@ -107,14 +107,14 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
   planned.before = find_latest_release(context, address);
   planned.has_no_instances = item.has_no_instances();
   planned.abandon_gray_revisions.assign(item.abandon_gray_revisions().begin(), item.abandon_gray_revisions().end());
-  if (!is_live(planned.before)) {
+  if (!is_published(planned.before)) {
     if (item.remove()) {
       planned.unchanged = true;
       return {};
     }
     if (!context.command.has_put_environment()) TRYV(require_environment(context, release.address.environment));
   }
-  if (item.has_expected()) TRYV(check_precondition(context, item.expected(), address, planned.before));
+  if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, planned.before));
   if (item.remove()) {
     make_tombstone(*planned.before, release);
     return {};
@@ -128,19 +128,19 @@ Result<> plan_release(ApplyContext& context, const log::PublishConfigs& op, cons
     release.sha256 = item.sha256().empty() ? sha256_hex(item.content()) : item.sha256();
   }
   if (context.review) {
-    const auto author = context.review->authors.find(address);
-    if (author != context.review->authors.end() && author->second != context.command.actor())
+    const auto author = context.review->author_by_address.find(address);
+    if (author != context.review->author_by_address.end() && author->second != context.command.actor())
       release.draft_author = author->second;
   }
   release.secret = item.has_secret()
                        ? item.secret()
                        : (planned.before && planned.before->secret) || (planned.draft && planned.draft->secret);
-  TRYV(check_encryption(context, address, release.content.unchecked_bytes(), release.secret));
+  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.secret));
   if (release.secret && !(planned.before && planned.before->secret)) TRYV(check_gray_releases_are_secret(context, address));
-  if (item.has_compared_revision()) TRYV(check_compared_revision(context, address, planned.before, item.compared_revision()));
+  if (item.has_compared_revision()) TRYV(check_no_newer_encrypted_values(context, address, planned.before, item.compared_revision()));
   TRYV(plan_imported_history(context, item, planned));
   if (item.has_flags()) planned.flags = item.flags();
-  release.warnings = item.warnings();
+  release.warnings_json = item.warnings();
   if (item.rolled_back_from() != 0) release.rolled_back_from = item.rolled_back_from();
   TRYV(plan_declared_type(context, item, planned.before, release));
   planned.has_same_text = (planned.before && planned.before->revision == item.same_plaintext_revision()) ||
@@ -187,18 +187,18 @@ bool is_rollback(const log::PublishConfigs& op) {
 
 void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& planned) {
   if (planned.unchanged) {
-    if (is_live(planned.before)) add_unchanged(context, planned.release.address_text, *planned.before);
+    if (is_published(planned.before)) add_unchanged(context, planned.release.address_text, *planned.before);
     mark_pipeline_in_sync(context, planned.release.address_text);
     if (planned.draft) discard_draft(context, *planned.draft);
     return;
   }
   const ConfigAddress& address = planned.release.address;
-  if (!is_live(planned.before)) {
+  if (!is_published(planned.before)) {
     ensure_application_and_cluster(context, address.environment, address.application, address.cluster);
     context.outcome.set_created(true);
   }
   if (planned.draft) context.db.execute("DELETE FROM draft WHERE key = ?", planned.release.address_text);
-  planned.release.source = context.release_source(planned.release.address_text);
+  planned.release.source_json = context.release_source(planned.release.address_text);
   const bool deleted = planned.release.deleted;
   if (planned.imported == nullptr) {
     add_release(context, planned.before, std::move(planned.release), planned.flags);
@@ -214,7 +214,7 @@ void write_planned(ApplyContext& context, AuditAction action, PlannedRelease& pl
 
 // Publishes the checked configs, now or by a rollout, unless the rules of their environments refuse it.
 Result<> commit_planned(ApplyContext& context, std::span<PlannedRelease> plans, const RolloutGate::Commit& commit) {
-  const AuditAction action = context.action();
+  const AuditAction action = context.audit_action();
   RolloutGate gate(context, commit);
   TRYV(gate.plan(plans));
   gate.start();
@@ -228,7 +228,7 @@ Result<> commit_planned(ApplyContext& context, std::span<PlannedRelease> plans, 
     if (!imported.empty()) record_import(context, imported, commit.migration);
   }
   gate.finish();
-  if (!context.has_changes()) context.audit_unchanged();
+  if (!context.has_changes()) context.audit_no_op();
   return {};
 }
 
@@ -243,7 +243,7 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
     PlannedRelease& planned = plans.emplace_back();
     planned.release = make_empty_release(item.address());
     const std::string& address = planned.release.address_text;
-    context.set_action(action, address);
+    context.set_audit_action(action, address);
     if (op.configs_size() > 1 && !addresses.insert(address).second) return fail(errors::ConfigGivenTwice{.key = address});
     TRYV(plan_release(context, op, item, planned));
   }
@@ -251,7 +251,7 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
   for (const auto& read : op.read_conditions())
     TRYV(check_read_condition(context, read));
 
-  context.set_action(action, common_prefix(plans));
+  context.set_audit_action(action, common_prefix(plans));
   return commit_planned(context, plans,
                         {.comment = op.comment(),
                          .is_rollback = is_rollback(op),
@@ -262,9 +262,9 @@ Result<> apply(ApplyContext& context, const log::PublishConfigs& op) {
 Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
   PlannedRelease planned{.release = make_empty_release(op.address()), .has_no_instances = op.has_no_instances()};
   const std::string address = planned.release.address_text;
-  context.set_action(AuditAction::config_delete, address);
+  context.set_audit_action(AuditAction::config_delete, address);
   TRY(planned.before, require_published(context, address));
-  if (op.has_expected()) TRYV(check_precondition(context, op.expected(), address, planned.before));
+  if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, planned.before));
   make_tombstone(*planned.before, planned.release);
   planned.release.comment = op.comment();
   return commit_planned(context, {&planned, 1}, {});
@@ -273,13 +273,13 @@ Result<> apply(ApplyContext& context, const log::DeleteConfig& op) {
 Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   Release release = make_empty_release(op.address());
   const std::string address = release.address_text;
-  context.set_action(AuditAction::config_rollback, address);
+  context.set_audit_action(AuditAction::config_rollback, address);
   const auto before = find_latest_release(context, address);
   if (!before) return fail(errors::ConfigNotFound{.key = address});
   TRYV(require_environment(context, release.address.environment));
-  if (op.has_expected()) TRYV(check_precondition(context, op.expected(), address, before));
+  if (op.has_expected()) TRYV(check_config_precondition(context, op.expected(), address, before));
   {
-    Rows rows =
+    RowCursor rows =
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
             context.db, before->config_id, op.target_release());
     if (rows.next()) {
@@ -302,13 +302,13 @@ Result<> apply(ApplyContext& context, const log::RollBackConfig& op) {
   // A rollback neither publishes a secret content nor makes a secret config public.
   release.secret = release.secret || before->secret;
   // An old version may be unencrypted here, from before the config was secret.
-  if (context.cursor.keyring_generation != 0 && release.secret && !is_encrypted(release.content.unchecked_bytes()) &&
+  if (context.apply_state.keyring_generation != 0 && release.secret && !is_encrypted(release.content.unchecked_bytes()) &&
       is_encrypted(op.archived().content())) {
     release.content = op.archived().content();
     release.md5 = op.archived().md5();
     release.sha256 = op.archived().sha256();
   }
-  TRYV(check_encryption(context, address, release.content.unchecked_bytes(), release.secret));
+  TRYV(check_content_encryption(context, address, release.content.unchecked_bytes(), release.secret));
   if (release.secret && !before->secret) TRYV(check_gray_releases_are_secret(context, address));
   release.comment = op.comment();
   release.rolled_back_from = op.target_release();

@@ -29,7 +29,7 @@ TEST_F(Configs, PublishCreatesAndReturnsVersion1) {
   EXPECT_EQ(outcome.revision(), before + 1);
   EXPECT_TRUE(outcome.created());
 
-  const auto stored = release(kAddress);
+  const auto stored = find_release(kAddress);
   ASSERT_TRUE(stored);
   EXPECT_EQ(stored->address, make_address(kAddress));
   EXPECT_EQ(stored->content.unchecked_bytes(), "pool: 10\n");
@@ -37,7 +37,7 @@ TEST_F(Configs, PublishCreatesAndReturnsVersion1) {
   EXPECT_EQ(stored->author, "wang");
   EXPECT_EQ(stored->comment, "first");
   EXPECT_EQ(stored->etag, "\"" + std::to_string(before + 1) + "\"");
-  EXPECT_EQ(stored->time.time_since_epoch().count(), command.time_ms());
+  EXPECT_EQ(stored->published_at.time_since_epoch().count(), command.time_ms());
 }
 
 TEST_F(Configs, PublishIncrementsVersionAndRevisionAndRaisesAnEvent) {
@@ -52,7 +52,7 @@ TEST_F(Configs, PublishIncrementsVersionAndRevisionAndRaisesAnEvent) {
   EXPECT_EQ(changes.events[2].revision, changes.events[1].revision + 1);
   EXPECT_EQ(changes.revision, changes.events[2].revision);
   EXPECT_FALSE(changes.identity_changed);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(Configs, PublishKeepsAnyBytes) {
@@ -61,7 +61,7 @@ TEST_F(Configs, PublishKeepsAnyBytes) {
     bytes += static_cast<char>(i);
   for (const std::string& content : {std::string(), std::string("\0", 1), bytes, std::string(1 << 20, 'x')}) {
     run_ok(commands.publish(kAddress, content, "text"));
-    EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), content);
+    EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), content);
   }
 }
 
@@ -71,8 +71,8 @@ TEST_F(Configs, PublishCreatesTheApplicationAndTheCluster) {
   const auto clusters = queries.list_clusters("prod", "new-shop").value();
   ASSERT_THAT(clusters, SizeIs(1));
   EXPECT_EQ(clusters[0].name, "beijing");
-  EXPECT_THAT(audit({.action = "application.create"}), SizeIs(1));
-  EXPECT_THAT(audit({.action = "cluster.create"}), SizeIs(1));
+  EXPECT_THAT(audit_records({.action = "application.create"}), SizeIs(1));
+  EXPECT_THAT(audit_records({.action = "cluster.create"}), SizeIs(1));
 }
 
 TEST_F(Configs, PublishDoesNotCreateAnEnvironment) {
@@ -92,7 +92,7 @@ TEST_F(Configs, PublishRejectsAnOutdatedRevision) {
   EXPECT_THAT(outcome, IsRejected(Code::conflict));
   EXPECT_THAT(outcome.details(), HasSubstr("\"revision\":" + std::to_string(second)));
   EXPECT_EQ(outcome.revision(), second);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 
   auto in_time = commands.publish(kAddress, "a: 3\n");
   in_time.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(second);
@@ -107,14 +107,14 @@ TEST_F(Configs, PublishAcceptsExpectedAbsenceBeforeTheFirstReleaseAndAfterADelet
   };
   run_ok(only_new());
   EXPECT_THAT(run(only_new()), IsRejected(Code::conflict));
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
   EXPECT_TRUE(run_ok(only_new()).created());
 }
 
 TEST_F(Configs, PublishOfSeveralConfigsIsOneRevision) {
   auto command = commands.publish(kAddress, "a: 1\n");
-  CommandFactory::add(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
-  CommandFactory::add(*command.mutable_publish_configs(), "prod/mail/default/c.yaml", "c: 1\n");
+  CommandFactory::add_config(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
+  CommandFactory::add_config(*command.mutable_publish_configs(), "prod/mail/default/c.yaml", "c: 1\n");
   command.mutable_publish_configs()->set_action("config.import");
   const Revision before = revision();
   const auto outcome = apply(command);
@@ -124,13 +124,13 @@ TEST_F(Configs, PublishOfSeveralConfigsIsOneRevision) {
   for (const ConfigEvent& event : changes.events)
     EXPECT_EQ(event.revision, before + 1);
   EXPECT_EQ(revision(), before + 1);
-  EXPECT_THAT(audit({.action = "config.import"}), SizeIs(3));
+  EXPECT_THAT(audit_records({.action = "config.import"}), SizeIs(3));
 }
 
 TEST_F(Configs, PublishOfSeveralConfigsIsAtomic) {
   const auto was = revision();
   auto command = commands.publish(kAddress, "a: 1\n");
-  auto& last = CommandFactory::add(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
+  auto& last = CommandFactory::add_config(*command.mutable_publish_configs(), "prod/shop/default/b.json", "{}", "json");
   last.mutable_expected()->set_revision(77);
   const auto outcome = apply(command);
   EXPECT_THAT(outcome, IsRejected(Code::conflict));
@@ -144,7 +144,7 @@ TEST_F(Configs, PublishOfSeveralConfigsIsAtomic) {
 
 TEST_F(Configs, PublishRejectsARepeatedKey) {
   auto command = commands.publish(kAddress, "a: 1\n");
-  CommandFactory::add(*command.mutable_publish_configs(), kAddress, "a: 2\n");
+  CommandFactory::add_config(*command.mutable_publish_configs(), kAddress, "a: 2\n");
   EXPECT_THAT(run(command), IsRejected(Code::invalid_argument));
 }
 
@@ -174,12 +174,12 @@ TEST_F(Configs, SecretContentIsUnchangedAlsoIfItsEncryptedBytesDiffer) {
   const auto publish_again = [&](bool skip_unchanged) {
     auto command = commands.publish(kAddress, "encrypted with the second key");
     command.mutable_publish_configs()->set_skip_unchanged(skip_unchanged);
-    command.mutable_publish_configs()->mutable_configs(0)->set_same_content_revision(release(kAddress)->revision);
+    command.mutable_publish_configs()->mutable_configs(0)->set_same_content_revision(find_release(kAddress)->revision);
     return run_ok(command).published(0);
   };
   EXPECT_TRUE(publish_again(true).unchanged());
   EXPECT_EQ(publish_again(false).release_number(), 2);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "encrypted with the second key") << "the release can be read";
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "encrypted with the second key") << "the release can be read";
 }
 
 TEST_F(Configs, PublishKeepsAConfigSecretUntilStatedOtherwise) {
@@ -187,21 +187,21 @@ TEST_F(Configs, PublishKeepsAConfigSecretUntilStatedOtherwise) {
     auto command = commands.publish(kAddress, "password: x\n");
     if (secret) command.mutable_publish_configs()->mutable_configs(0)->set_secret(*secret);
     run_ok(command);
-    return release(kAddress)->secret;
+    return find_release(kAddress)->secret;
   };
   EXPECT_FALSE(publish({}));
   EXPECT_TRUE(publish(true));
   EXPECT_TRUE(publish({})) << "as it was";
-  run_ok(commands.remove(kAddress));
-  EXPECT_TRUE(release(kAddress)->secret) << "also of the tombstone";
+  run_ok(commands.delete_config(kAddress));
+  EXPECT_TRUE(find_release(kAddress)->secret) << "also of the tombstone";
   EXPECT_TRUE(publish({})) << "its new author may not know about the old one";
   EXPECT_FALSE(publish(false));
 
   // Versions 1 and 5 are not secret, versions 2 to 4 are secret.
   run_ok(commands.roll_back(kAddress, 2));
-  EXPECT_TRUE(release(kAddress)->secret) << "what is gone back to is";
+  EXPECT_TRUE(find_release(kAddress)->secret) << "what is gone back to is";
   run_ok(commands.roll_back(kAddress, 1));
-  EXPECT_TRUE(release(kAddress)->secret) << "the config is";
+  EXPECT_TRUE(find_release(kAddress)->secret) << "the config is";
   EXPECT_TRUE(queries.list_releases(make_address(kAddress), {}).value().items.front().secret);
   EXPECT_FALSE(queries.list_releases(make_address(kAddress), {}).value().items.back().secret);
 }
@@ -221,7 +221,7 @@ TEST_F(Configs, ImportThatMakesAConfigSecretIsAChange) {
 }
 
 TEST_F(Configs, EmptyImportChangesNothing) {
-  auto command = commands.make();
+  auto command = commands.make_command();
   command.mutable_publish_configs();
   const auto was = revision();
   EXPECT_EQ(run_ok(command).revision(), was);
@@ -232,8 +232,8 @@ TEST_F(Configs, PublishingADraftUsesItsContentAndDeletesIt) {
   const auto outcome = run_ok(commands.publish_draft(kAddress, "{}", "json"));
   EXPECT_EQ(outcome.published(0).sha256(), sha256_hex("{}"));
   EXPECT_EQ(outcome.published(0).md5(), md5_hex("{}"));
-  EXPECT_EQ(release(kAddress)->format, Format::json);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "{}");
+  EXPECT_EQ(find_release(kAddress)->format, Format::json);
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "{}");
   EXPECT_EQ(queries.get_draft(make_address(kAddress)).error().code, Code::not_found);
   EXPECT_THAT(run(commands.publish_draft(kAddress, "{}", "json")), IsRejected(Code::not_found));
 }
@@ -258,7 +258,7 @@ TEST_F(Configs, PublishingADraftRejectsUncheckedContent) {
   EXPECT_THAT(run(commands.publish_draft(kAddress, "a: 0\n", "yaml")), IsRejected(Code::conflict));
   run_ok(commands.save_draft(kAddress, "a: 1\n", "json"));  // the same bytes, which were not parsed as JSON
   EXPECT_THAT(run(commands.publish_draft(kAddress, "a: 1\n", "yaml")), IsRejected(Code::conflict));
-  EXPECT_FALSE(release(kAddress));
+  EXPECT_FALSE(find_release(kAddress));
 }
 
 TEST_F(Configs, PublishingADraftCanBeLimitedToTheReviewedOne) {
@@ -289,7 +289,7 @@ TEST_F(Configs, ChangesCanRequireAnExistingConfig) {
   run_ok(publish);
   save.set_request_id("one more");
   run_ok(save);
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
   auto roll_back = commands.roll_back(kAddress, 1);
   any(*roll_back.mutable_roll_back_config()->mutable_expected());
   EXPECT_THAT(run(roll_back), IsRejected(Code::conflict));
@@ -303,7 +303,7 @@ TEST_F(Configs, PublishingOtherContentKeepsTheDraft) {
 
 TEST_F(Configs, DeletionLeavesATombstone) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
-  auto command = commands.remove(kAddress);
+  auto command = commands.delete_config(kAddress);
   command.mutable_delete_config()->set_comment("no longer needed");
   const auto outcome = apply(command);
   EXPECT_EQ(outcome.published(0).release_number(), 1);
@@ -318,20 +318,20 @@ TEST_F(Configs, DeletionLeavesATombstone) {
   EXPECT_EQ(tombstone.comment, "no longer needed");
 
   reopen();
-  const auto stored = release(kAddress);
+  const auto stored = find_release(kAddress);
   ASSERT_TRUE(stored);
   EXPECT_TRUE(stored->deleted);
   EXPECT_EQ(stored->revision, outcome.revision());
 
-  EXPECT_THAT(run(commands.remove(kAddress)), IsRejected(Code::not_found));
+  EXPECT_THAT(run(commands.delete_config(kAddress)), IsRejected(Code::not_found));
   EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 2);
 }
 
 TEST_F(Configs, DeletionSupportsConditions) {
-  EXPECT_THAT(run(commands.remove(kAddress)), IsRejected(Code::not_found));
+  EXPECT_THAT(run(commands.delete_config(kAddress)), IsRejected(Code::not_found));
   const auto first = run_ok(commands.publish(kAddress, "a: 1\n")).revision();
   run_ok(commands.publish(kAddress, "a: 2\n"));
-  auto late = commands.remove(kAddress);
+  auto late = commands.delete_config(kAddress);
   late.mutable_delete_config()->mutable_expected()->set_revision(first);
   EXPECT_THAT(run(late), IsRejected(Code::conflict));
 }
@@ -342,7 +342,7 @@ TEST_F(Configs, RollbackCreatesANewReleaseWithTheOldContent) {
   const auto outcome = run_ok(commands.roll_back(kAddress, 1));
   EXPECT_EQ(outcome.published(0).release_number(), 3);
   EXPECT_EQ(outcome.published(0).sha256(), sha256_hex("{}"));
-  const auto stored = release(kAddress);
+  const auto stored = find_release(kAddress);
   EXPECT_EQ(stored->content.unchecked_bytes(), "{}");
   EXPECT_EQ(stored->format, Format::json);
   EXPECT_EQ(stored->rolled_back_from, 1u);
@@ -352,12 +352,12 @@ TEST_F(Configs, RollbackCreatesANewReleaseWithTheOldContent) {
 
 TEST_F(Configs, RollbackRestoresADeletedConfig) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
   const auto outcome = run_ok(commands.roll_back(kAddress, 1));
   EXPECT_EQ(outcome.published(0).release_number(), 2);
   EXPECT_TRUE(outcome.created());
-  EXPECT_FALSE(release(kAddress)->deleted);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_FALSE(find_release(kAddress)->deleted);
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
 }
 
 TEST_F(Configs, RollbackSupportsConditions) {
@@ -371,7 +371,7 @@ TEST_F(Configs, RollbackSupportsConditions) {
 TEST_F(Configs, AuditRecordsContainMetadataButNoContent) {
   run_ok(commands.publish(kAddress, "password: hunter2\n"));
   run_ok(commands.publish(kAddress, "password: hunter3\n"));
-  const auto records = audit({.action = "config.publish"});
+  const auto records = audit_records({.action = "config.publish"});
   ASSERT_THAT(records, SizeIs(2));
   const AuditRecord& second = records[0];
   EXPECT_EQ(second.actor, "wang");
@@ -380,19 +380,19 @@ TEST_F(Configs, AuditRecordsContainMetadataButNoContent) {
   EXPECT_EQ(second.target, kAddress);
   EXPECT_EQ(second.outcome, "done");
   EXPECT_EQ(second.revision, revision());
-  EXPECT_THAT(second.before, HasSubstr("\"version\":1"));
-  EXPECT_THAT(second.after, HasSubstr("\"version\":2"));
-  EXPECT_THAT(second.after, HasSubstr(sha256_hex("password: hunter3\n")));
-  EXPECT_EQ(records[1].before, "");
-  for (const AuditRecord& record : audit()) {
-    EXPECT_THAT(record.before + record.after, testing::Not(HasSubstr("hunter")));
+  EXPECT_THAT(second.before_json, HasSubstr("\"version\":1"));
+  EXPECT_THAT(second.after_json, HasSubstr("\"version\":2"));
+  EXPECT_THAT(second.after_json, HasSubstr(sha256_hex("password: hunter3\n")));
+  EXPECT_EQ(records[1].before_json, "");
+  for (const AuditRecord& record : audit_records()) {
+    EXPECT_THAT(record.before_json + record.after_json, testing::Not(HasSubstr("hunter")));
   }
 }
 
 TEST_F(Configs, RejectionsLeaveOnlyAnAuditRecord) {
   const auto was = revision();
-  const auto outcome = run(commands.remove(kAddress));
-  const auto records = audit();
+  const auto outcome = run(commands.delete_config(kAddress));
+  const auto records = audit_records();
   ASSERT_FALSE(records.empty());
   EXPECT_EQ(records[0].action, "config.delete");
   EXPECT_EQ(records[0].target, kAddress);
@@ -414,11 +414,11 @@ TEST_F(Drafts, AreStoredWithTheirBaseVersion) {
 
   const Draft draft = queries.get_draft(make_address(kAddress)).value();
   EXPECT_EQ(draft.content, "a: 3\n");
-  EXPECT_EQ(draft.size, 5);
+  EXPECT_EQ(draft.size_bytes, 5);
   EXPECT_EQ(draft.md5, md5_hex("a: 3\n"));
   EXPECT_EQ(draft.base_release, 1);
   EXPECT_EQ(draft.author, "wang");
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: other\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: other\n");
 }
 
 TEST_F(Drafts, CanExistBeforeTheFirstRelease) {

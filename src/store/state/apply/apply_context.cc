@@ -36,17 +36,17 @@ AuditRecord clamp_to_archive_limits(AuditRecord record) {
   limit(record.message, 4096);
   constexpr Timestamp kMaxTime = std::chrono::sys_days(std::chrono::year(9999) / 1 / 1);
   record.time = std::clamp(record.time, Timestamp{}, kMaxTime);
-  record.count = std::min<std::uint64_t>(record.count, std::uint64_t{1} << 32);
+  record.attempt_count = std::min<std::uint64_t>(record.attempt_count, std::uint64_t{1} << 32);
   return record;
 }
 
 // The approvers of the config `target`, or else of all configs, as a JSON member with a comma; "" if there are none.
 std::string format_approvers_member(const ChangeRequestReview& change, const std::string& target) {
   std::set<std::string> names;
-  if (const auto it = change.approvers.find(target); it != change.approvers.end()) {
+  if (const auto it = change.approvers_by_address.find(target); it != change.approvers_by_address.end()) {
     names.insert(it->second.begin(), it->second.end());
   } else {
-    for (const auto& [address, users] : change.approvers)
+    for (const auto& [address, users] : change.approvers_by_address)
       names.insert(users.begin(), users.end());
   }
   if (names.empty()) return {};
@@ -56,30 +56,30 @@ std::string format_approvers_member(const ChangeRequestReview& change, const std
 void add_touched(ChangedResourceSet& touched, std::string_view action, std::string_view target) {
   const std::string_view kind = action.substr(0, action.find('.'));
   if (kind != "config" && kind != "draft" && kind != "gray" && kind != "release") return touched.add(kind, "", "");
-  const AddressParts parts = split_address(target);
+  const ConfigAddressParts parts = split_config_address(target);
   if (parts.application.empty()) return touched.mark_all_changed();
   touched.add(kind, parts.environment, parts.application);
 }
 
 }  // namespace
 
-ApplyContext::ApplyContext(Database& database, ApplyCursor& apply_cursor, const Options& state_options, const log::Command& log_command)
-    : db(database), cursor(apply_cursor), options(state_options), command(log_command) {}
+ApplyContext::ApplyContext(Database& database, ApplyState& apply_cursor, const StateOptions& state_options, const log::Command& log_command)
+    : db(database), apply_state(apply_cursor), options(state_options), command(log_command) {}
 
-Revision ApplyContext::revision() {
+Revision ApplyContext::ensure_revision() {
   if (revision_ == 0) {
-    revision_ = ++cursor.position.revision;
-    cursor.changes.revision = revision_;
+    revision_ = ++apply_state.position.revision;
+    apply_state.pending_changes.revision = revision_;
   }
   return revision_;
 }
 
-std::unexpected<Error> ApplyContext::reject_as_outdated(const LocalizedMessage& change) {
-  outdated = true;
-  return fail(errors::Outdated{.change = change}, R"({"outdated":true})");
+std::unexpected<Error> ApplyContext::reject_as_outdated(const LocalizedMessage& reason) {
+  is_outdated = true;
+  return fail(errors::Outdated{.change = reason}, R"({"outdated":true})");
 }
 
-void ApplyContext::set_action(AuditAction action, std::string target) {
+void ApplyContext::set_audit_action(AuditAction action, std::string target) {
   action_ = action;
   target_ = std::move(target);
 }
@@ -96,12 +96,12 @@ AuditRecord ApplyContext::make_audit_record() const {
           .node = format_audit_node(command)};
 }
 
-void ApplyContext::audit_change(const std::string& before, const std::string& after) {
-  audit_change(action_, target_, before, after);
+void ApplyContext::audit_change(const std::string& before_json, const std::string& after_json) {
+  audit_change(action_, target_, before_json, after_json);
 }
 
-void ApplyContext::audit_change(AuditAction action, const std::string& target, const std::string& before,
-                                const std::string& after) {
+void ApplyContext::audit_change(AuditAction action, const std::string& target, const std::string& before_json,
+                                const std::string& after_json) {
   std::string extra_members;
   if (review) extra_members = fmt::format(R"({}"change_request":{})", format_approvers_member(*review, target), review->number);
   if (!command.emergency_reason().empty()) {
@@ -112,38 +112,38 @@ void ApplyContext::audit_change(AuditAction action, const std::string& target, c
   raw.action = to_string(action);
   raw.target = target;
   const AuditRecord change = clamp_to_archive_limits(std::move(raw));
-  const std::string extended = extra_members.empty() ? std::string() : append_json_members(after, extra_members);
-  const std::string_view values = extra_members.empty() ? after : extended;
-  const std::string bucket = select_change_bucket(owner(), action, target, before, values);
-  db.defer_insert("audit", {++cursor.last_audit_id, to_unix_ms(change.time), change.actor, change.client_ip,
-                            change.request_id, change.action, change.target, change.outcome, change.message, before,
-                            values, revision(), change.node, bucket});
-  count_record(bucket);
-  add_touched(cursor.changes.touched, change.action, target);
+  const std::string extended = extra_members.empty() ? std::string() : append_json_members(after_json, extra_members);
+  const std::string_view values = extra_members.empty() ? after_json : extended;
+  const std::string quota_bucket = select_change_audit_bucket(quota_owner(), action, target, before_json, values);
+  db.defer_insert("audit", {++apply_state.last_audit_id, to_unix_ms(change.time), change.actor, change.client_ip,
+                            change.request_id, change.action, change.target, change.outcome, change.message, before_json,
+                            values, ensure_revision(), change.node, quota_bucket});
+  charge_audit_quota(quota_bucket);
+  add_touched(apply_state.pending_changes.changed_resources, change.action, target);
 }
 
-void ApplyContext::audit_unchanged() {
-  audit_attempt(make_audit_record(), select_attempt_bucket(owner()));
+void ApplyContext::audit_no_op() {
+  audit_attempt(make_audit_record(), select_attempt_audit_bucket(quota_owner()));
 }
 
 void ApplyContext::audit_rejection(const Error& error) {
   AuditRecord rejection = make_audit_record();
   rejection.outcome = to_string(error.code);
   rejection.message = format_audit_message(error.message, command.workload());
-  audit_attempt(rejection, select_attempt_bucket(owner()));
+  audit_attempt(rejection, select_attempt_audit_bucket(quota_owner()));
 }
 
-void ApplyContext::audit_attempt(const AuditRecord& record, const std::string& bucket) {
+void ApplyContext::audit_attempt(const AuditRecord& record, const std::string& quota_bucket) {
   const AuditRecord attempt = clamp_to_archive_limits(record);
-  db.defer_insert("attempt", {++cursor.last_audit_id, to_unix_ms(attempt.time), attempt.actor, attempt.client_ip,
+  db.defer_insert("attempt", {++apply_state.last_audit_id, to_unix_ms(attempt.time), attempt.actor, attempt.client_ip,
                               attempt.request_id, attempt.action, attempt.target, attempt.outcome, attempt.message,
-                              attempt.after, attempt.count, attempt.node, bucket});
-  count_record(bucket);
+                              attempt.after_json, attempt.attempt_count, attempt.node, quota_bucket});
+  charge_audit_quota(quota_bucket);
 }
 
-void ApplyContext::count_record(const std::string& bucket) {
-  cursor.audit_quotas.add(db, bucket, cursor.last_audit_id);
-  if (bucket == kRetainedAuditBucket) outcome.set_retained_audit_records(outcome.retained_audit_records() + 1);
+void ApplyContext::charge_audit_quota(const std::string& quota_bucket) {
+  apply_state.audit_quotas.track_record(db, quota_bucket, apply_state.last_audit_id);
+  if (quota_bucket == kRetainedAuditBucket) outcome.set_retained_audit_records(outcome.retained_audit_records() + 1);
 }
 
 ConfigAddress to_config_address(const log::ConfigAddress& address) {

@@ -18,8 +18,8 @@ std::string describe(const ApplyContext& context, const std::optional<Draft>& dr
   std::string content;
   if (secret) {
     content = R"(,"secret":true)";
-  } else if (context.cursor.keyring_generation == 0) {
-    content = fmt::format(R"(,"size":{},"md5":"{}")", draft->size, draft->md5);
+  } else if (context.apply_state.keyring_generation == 0) {
+    content = fmt::format(R"(,"size":{},"md5":"{}")", draft->size_bytes, draft->md5);
   }
   return fmt::format(R"({{"revision":{},"base_version":{},"format":"{}"{}}})", draft->revision, draft->base_release,
                      to_string(draft->format), content);
@@ -31,16 +31,16 @@ void fill_publish_result(log::PublishResult& published, const Draft& draft) {
   published.set_revision(draft.revision);
   published.set_md5(draft.md5);
   published.set_format(std::string(to_string(draft.format)));
-  published.set_size(draft.size);
+  published.set_size(draft.size_bytes);
 }
 
 }  // namespace
 
 std::optional<Draft> find_draft(Database& database, const std::string& address) {
-  Rows rows = select_columns<kDraftTable, ", content FROM draft WHERE key = ?">(database, address);
+  RowCursor rows = select_columns<kDraftTable, ", content FROM draft WHERE key = ?">(database, address);
   if (!rows.next()) return std::nullopt;
   Draft draft = kDraftTable.read(rows);
-  draft.content = rows.get_view(decltype(kDraftTable)::kColumnCount);
+  draft.content = rows.get_string_view(decltype(kDraftTable)::kColumnCount);
   return draft;
 }
 
@@ -52,23 +52,23 @@ void discard_draft(ApplyContext& context, const Draft& draft) {
 }
 
 Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool secret) {
-  PlannedDraft planned{.address = to_config_address(op.address()), .before = std::nullopt, .draft = {}};
+  PlannedDraft planned{.address = to_config_address(op.address()), .previous_draft = std::nullopt, .draft = {}};
   Draft& draft = planned.draft;
   draft.address = planned.address.to_string();
   TRYV(require_environment(context, planned.address.environment));
   TRY(draft.format, parse_format(op.format()));
-  const std::optional<Draft>& before = planned.before = find_draft(context.db, draft.address);
+  const std::optional<Draft>& before = planned.previous_draft = find_draft(context.db, draft.address);
   TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(), draft.address, before));
 
   const auto current = find_latest_release(context, draft.address);
-  const ReleaseNumber latest = is_live(current) ? current->number : 0;
+  const ReleaseNumber latest = is_published(current) ? current->number : 0;
   draft.base_release = op.base_release();
   if (draft.base_release > latest) {
     return fail(errors::DraftBaseTooNew{.key = draft.address, .version = draft.base_release, .newest = latest});
   }
-  TRYV(check_encryption(context, draft.address, op.content(), true));
+  TRYV(check_content_encryption(context, draft.address, op.content(), true));
   draft.content = op.content();
-  draft.size = draft.content.size();
+  draft.size_bytes = draft.content.size();
   draft.md5 = op.md5();
   draft.author = context.command.actor();
   // A draft that was written for a secret config stays secret, even if the config is not secret any more.
@@ -78,39 +78,39 @@ Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op,
 
 void store_draft(ApplyContext& context, PlannedDraft& planned) {
   Draft& draft = planned.draft;
-  draft.revision = context.revision();
-  draft.time = context.now();
+  draft.revision = context.ensure_revision();
+  draft.saved_at = context.now();
   // Not the cluster: a client with a list of labels reads from the first cluster that exists.
   ensure_application(context, planned.address.application);
   put_row<kDraftTable, "content">(context.db, draft, Blob{draft.content});
-  if (!planned.before) context.outcome.set_created(true);
+  if (!planned.previous_draft) context.outcome.set_created(true);
   fill_publish_result(*context.outcome.add_published(), draft);
 }
 
-std::string describe_old_draft(const ApplyContext& context, const PlannedDraft& planned) {
-  return describe(context, planned.before, planned.draft.secret);
+std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned) {
+  return describe(context, planned.previous_draft, planned.draft.secret);
 }
 
-std::string describe_new_draft(const ApplyContext& context, const PlannedDraft& planned) {
+std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned) {
   return describe(context, planned.draft, planned.draft.secret);
 }
 
 Result<> apply(ApplyContext& context, const log::SaveDraft& op) {
-  context.set_action(AuditAction::draft_save, to_config_address(op.address()).to_string());
+  context.set_audit_action(AuditAction::draft_save, to_config_address(op.address()).to_string());
   TRY(PlannedDraft planned, plan_draft(context, op, false));
   store_draft(context, planned);
-  context.audit_change(describe_old_draft(context, planned), describe_new_draft(context, planned));
+  context.audit_change(old_draft_to_audit_json(context, planned), new_draft_to_audit_json(context, planned));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::DiscardDraft& op) {
   const std::string address = to_config_address(op.address()).to_string();
-  context.set_action(AuditAction::draft_discard, address);
+  context.set_audit_action(AuditAction::draft_discard, address);
   auto before = find_draft(context.db, address);
   if (!before) return fail(errors::DraftNotFound{.key = address});
   TRYV(check_draft_precondition(context, op.has_expected() ? &op.expected() : nullptr, op.require_own_draft(), address, before));
   discard_draft(context, *before);
-  before->revision = context.revision();
+  before->revision = context.ensure_revision();
   fill_publish_result(*context.outcome.add_published(), *before);
   return {};
 }

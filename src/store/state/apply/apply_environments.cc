@@ -36,28 +36,28 @@ struct NameLinesCodec {
     }
     return names;
   }
-  static void read(const Rows& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_view(index)); }
+  static void read(const RowCursor& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_string_view(index)); }
   static std::string write(const std::vector<std::string>& value) { return fmt::format("{}", fmt::join(value, "\n")); }
 };
 
 constexpr auto kEnvironmentTable = make_table<Environment>(
     "environment", column("name", &Environment::name), column("description", &Environment::description),
     column("revision", &Environment::revision), column("created", &Environment::created_at),
-    column("ordinal", &Environment::order), column("color", &Environment::color),
+    column("ordinal", &Environment::sort_order), column("color", &Environment::color),
     column("production", &Environment::production),
     column<CommaListCodec>("refuse_warnings", &Environment::refuse_warnings), column("approvals", &Environment::approvals),
     column<FreezesCodec>("freezes", &Environment::freezes), column<RequiredStepsCodec>("steps", &Environment::steps),
     column<NameLinesCodec>("exempt", &Environment::exempt_applications));
 
 struct ConfigTeamsCodec {
-  static void read(const Rows& rows, int index, ConfigTeams& value) {
+  static void read(const RowCursor& rows, int index, TeamByConfigName& value) {
     value.clear();
-    for (const std::string& line : LineListCodec::parse(rows.get_view(index))) {
+    for (const std::string& line : LineListCodec::parse(rows.get_string_view(index))) {
       const std::size_t slash = line.find('/');
       value.emplace(line.substr(slash + 1), line.substr(0, slash));
     }
   }
-  static std::string write(const ConfigTeams& value) {
+  static std::string write(const TeamByConfigName& value) {
     std::vector<std::string> lines;
     lines.reserve(value.size());
     for (const auto& [config, team] : value)
@@ -71,7 +71,7 @@ constexpr auto kApplicationTable = make_table<Application, 1>(
     column("description", &Application::description), column("revision", &Application::revision),
     column("created", &Application::created_at), column<CommaListCodec>("readers", &Application::parsers),
     column<ConfigTeamsCodec>("config_teams", &Application::config_teams),
-    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read));
+    column<NameLinesCodec>("anonymous_read", &Application::anonymous_read_environments));
 
 constexpr auto kClusterTable = make_table<Cluster>(
     "cluster", column("environment", &Cluster::environment), column("application", &Cluster::application),
@@ -97,7 +97,7 @@ Cluster new_cluster(const ApplyContext& context, const std::string& environment,
 
 template <const auto& Table>
 void save_record(ApplyContext& context, auto record) {
-  record.revision = context.revision();
+  record.revision = context.ensure_revision();
   put_row<Table>(context.db, record);
 }
 
@@ -105,16 +105,16 @@ std::string describe(const Cluster& cluster) {
   return to_json_string({{"description", cluster.description}});
 }
 
-boost::json::array describe_freezes(const std::vector<Freeze>& freezes) {
+boost::json::array describe_freezes(const std::vector<FreezeWindow>& freezes) {
   boost::json::array items;
-  for (const Freeze& freeze : freezes) {
+  for (const FreezeWindow& freeze : freezes) {
     boost::json::object item{{"reason", freeze.reason}};
     if (freeze.weekly) {
       item["weekly"] = to_string(*freeze.weekly);
-      item["zone"] = freeze.weekly->zone;
+      item["zone"] = freeze.weekly->time_zone;
     } else {
-      item["from"] = format_time(freeze.from);
-      item["until"] = format_time(freeze.until);
+      item["from"] = format_timestamp(freeze.starts_at);
+      item["until"] = format_timestamp(freeze.ends_at);
     }
     items.push_back(std::move(item));
   }
@@ -160,7 +160,7 @@ std::string describe(const Application& application, const std::vector<std::stri
   if (!application.parsers.empty()) object["readers"] = CommaListCodec::write(application.parsers);
   for (const auto& [config, team] : application.config_teams)
     object["team of " + config] = team;
-  if (const auto& open = application.anonymous_read; !open.empty())
+  if (const auto& open = application.anonymous_read_environments; !open.empty())
     object["anonymous_read"] = boost::json::array(open.begin(), open.end());
   if (!weakened.empty()) object["weakened"] = boost::json::array(weakened.begin(), weakened.end());
   return to_json_string(object);
@@ -184,9 +184,9 @@ ConfigCount count_with_prefix(Database& db, const std::string& prefix) {
   // '0' is the character after '/'.
   const std::string end = prefix.substr(0, prefix.size() - 1) + "0";
   ConfigCount counts;
-  Rows configs = db.query("SELECT count(*) FROM config WHERE key >= ? AND key < ? AND deleted = 0", prefix, end);
+  RowCursor configs = db.query("SELECT count(*) FROM config WHERE key >= ? AND key < ? AND deleted = 0", prefix, end);
   if (configs.next()) counts.configs = configs.get_uint(0);
-  Rows drafts = db.query("SELECT count(*) FROM draft WHERE key >= ? AND key < ?", prefix, end);
+  RowCursor drafts = db.query("SELECT count(*) FROM draft WHERE key >= ? AND key < ?", prefix, end);
   if (drafts.next()) counts.drafts = drafts.get_uint(0);
   return counts;
 }
@@ -198,7 +198,7 @@ Result<> require_empty(const ConfigCount& counts, const LocalizedMessage& scope)
 }
 
 Result<> require_no_change_requests(ApplyContext& context, const std::string& environment) {
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT count(*) FROM change_request WHERE environment = ? AND status IN ('open', 'sent_back')", environment);
   const std::uint64_t open = rows.next() ? rows.get_uint(0) : 0;
   if (open == 0) return {};
@@ -208,7 +208,7 @@ Result<> require_no_change_requests(ApplyContext& context, const std::string& en
 
 std::vector<std::string> list_environment_names(Database& db) {
   std::vector<std::string> names;
-  Rows rows = db.query("SELECT name FROM environment ORDER BY name");
+  RowCursor rows = db.query("SELECT name FROM environment ORDER BY name");
   while (rows.next())
     names.push_back(rows.get_string(0));
   return names;
@@ -219,14 +219,14 @@ std::optional<Environment> find_environment(Database& db, const std::string& nam
 }
 
 // Removes past freeze times when the others are changed.
-Result<std::vector<Freeze>> merge_freezes(const ApplyContext& context, const log::PutEnvironment& op,
-                                            std::vector<Freeze> freezes) {
+Result<std::vector<FreezeWindow>> merge_freezes(const ApplyContext& context, const log::PutEnvironment& op,
+                                            std::vector<FreezeWindow> freezes) {
   if (op.has_freezes()) freezes.clear();
   for (const log::Freeze& entry : op.freezes().items())
     freezes.push_back(from_proto(entry));
   for (const log::Freeze& entry : op.add_freezes())
     freezes.push_back(from_proto(entry));
-  std::erase_if(freezes, [&](const Freeze& entry) { return !entry.weekly && entry.until <= context.now(); });
+  std::erase_if(freezes, [&](const FreezeWindow& entry) { return !entry.weekly && entry.ends_at <= context.now(); });
   constexpr std::size_t kMaxFreezes = 100;
   if (freezes.size() > kMaxFreezes) return fail(errors::TooManyFreezeTimes{.limit = kMaxFreezes});
   return freezes;
@@ -262,7 +262,7 @@ Result<> check_cluster_change_allowed(ApplyContext& context, const std::string& 
   if (!allowed && is_missing_approvals_error(allowed.error()))
     return fail(errors::EmptyClusterNeedsApprovals{.environment = describe_rules_scope(get_change_rules(
                                                        context, ConfigAddress{environment, application, {}, {}}))},
-                allowed.error().details);
+                allowed.error().details_json);
   return allowed;
 }
 
@@ -273,11 +273,11 @@ Result<> apply_embedded_publish(ApplyContext& context, const log::PublishConfigs
       TRYV(check_read_condition(context, read));
     return {};
   }
-  const AuditAction action = context.action();
-  const std::string target = context.target();
+  const AuditAction action = context.audit_action();
+  const std::string target = context.audit_target();
   const bool created = context.outcome.created();
   Result<> result = apply(context, configs);
-  context.set_action(action, target);
+  context.set_audit_action(action, target);
   context.outcome.set_created(created);
   return result;
 }
@@ -327,17 +327,17 @@ std::optional<Application> find_application(Database& db, const std::string& nam
   return find_row<kApplicationTable, "WHERE name = ?">(db, name);
 }
 
-void for_each_application(Database& db, const std::string& after, const std::function<bool(Application)>& visitor) {
-  for (Rows rows = select_rows<kApplicationTable, "WHERE name > ? ORDER BY name">(db, after); rows.next();) {
+void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor) {
+  for (RowCursor rows = select_rows<kApplicationTable, "WHERE name > ? ORDER BY name">(db, after_name); rows.next();) {
     if (!visitor(kApplicationTable.read(rows))) return;
   }
 }
 
-std::vector<Cluster> find_clusters(Database& db, const std::string& environment, const std::string& application) {
+std::vector<Cluster> load_clusters(Database& db, const std::string& environment, const std::string& application) {
   std::vector<Cluster> found;
   // One range of the primary key for each environment: there are few.
   for (const std::string& entry : environment.empty() ? list_environment_names(db) : std::vector{environment}) {
-    Rows rows = application.empty()
+    RowCursor rows = application.empty()
                     ? select_rows<kClusterTable, "WHERE environment = ? ORDER BY application, name">(db, entry)
                     : select_rows<kClusterTable, "WHERE environment = ? AND application = ? ORDER BY name">(
                           db, entry, application);
@@ -373,7 +373,7 @@ void ensure_application_and_cluster(ApplyContext& context, const std::string& en
                        "{}");
 }
 
-void to_proto(const EnvironmentChange& change, log::PutEnvironment& out) {
+void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out) {
   // A new member does not compile until it is named here.
   const auto& [name, description, order, color, production, refuse_warnings, approvals, freezes, more_freezes, steps,
                exempt] = change;
@@ -386,10 +386,10 @@ void to_proto(const EnvironmentChange& change, log::PutEnvironment& out) {
   if (approvals) out.set_approvals(static_cast<std::uint32_t>(*approvals));
   if (freezes) {
     log::FreezeList& items = *out.mutable_freezes();  // also if there are none
-    for (const Freeze& freeze : *freezes)
+    for (const FreezeWindow& freeze : *freezes)
       to_proto(freeze, *items.add_items());
   }
-  for (const Freeze& freeze : more_freezes)
+  for (const FreezeWindow& freeze : more_freezes)
     to_proto(freeze, *out.add_add_freezes());
   if (steps) out.set_steps(RequiredStepsCodec::write(steps->value));
   if (exempt) out.set_exempt_applications(NameLinesCodec::write(*exempt));
@@ -397,7 +397,7 @@ void to_proto(const EnvironmentChange& change, log::PutEnvironment& out) {
 
 Environment merge_environment_change(const log::PutEnvironment& op, Environment environment) {
   if (op.has_description()) environment.description = op.description();
-  if (op.has_order()) environment.order = op.order();
+  if (op.has_order()) environment.sort_order = op.order();
   if (op.has_color()) environment.color = op.color();
   if (op.has_production()) environment.production = op.production();
   if (op.has_refuse_warnings()) environment.refuse_warnings = CommaListCodec::parse(op.refuse_warnings());
@@ -409,7 +409,7 @@ Environment merge_environment_change(const log::PutEnvironment& op, Environment 
 
 Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
   const auto before = find_environment(context.db, op.name());
-  context.set_action(before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create,
+  context.set_audit_action(before && !op.create_only() ? AuditAction::environment_update : AuditAction::environment_create,
                      op.name());
   if (before && op.create_only()) return fail(errors::EnvironmentExists{.name = op.name()});
   context.outcome.set_created(!before);
@@ -418,21 +418,21 @@ Result<> apply(ApplyContext& context, const log::PutEnvironment& op) {
     TRY(after.freezes, merge_freezes(context, op, after.freezes));
   }
   if (before == after) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   TRYV(apply_embedded_publish(context, op.configs()));
   save_record<kEnvironmentTable>(context, after);
   const Environment earlier = before.value_or(Environment{});
   if (earlier.refuse_warnings != after.refuse_warnings || earlier.steps != after.steps)
-    context.cursor.changes.identity_changed = true;
+    context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(before ? describe(*before) : "", describe(after, find_weakened_rules(earlier, after, context.now())));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const log::PutEnvironment& change = op.rules();
-  context.set_action(AuditAction::team_rules, op.team());
+  context.set_audit_action(AuditAction::team_rules, op.team());
   TRYV(require_team(context, op.team()));
   TRYV(require_environment(context, change.name()));
   const TeamRules none{.environment = change.name()};
@@ -445,7 +445,7 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
   const TeamRules after{
       .environment = change.name(), .approvals = later.approvals, .freezes = later.freezes, .steps = later.steps};
   if (before == after) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   if (after == none) {
@@ -459,33 +459,33 @@ Result<> apply(ApplyContext& context, const log::PutTeamRules& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
-  context.set_action(AuditAction::environment_delete, op.name());
+  context.set_audit_action(AuditAction::environment_delete, op.name());
   const auto before = find_environment(context.db, op.name());
   if (!before) return require_environment(context, op.name());
   TRYV(require_empty(count_with_prefix(context.db, op.name() + "/"), errors::NamedEnvironment{.name = op.name()}));
   TRYV(require_no_change_requests(context, op.name()));
   context.db.execute("DELETE FROM environment WHERE name = ?", op.name());
-  context.cursor.changes.deleted_environments.push_back(op.name());
+  context.apply_state.pending_changes.deleted_environments.push_back(op.name());
   const int teams = context.db.execute(
       "UPDATE team SET revision = ?1 WHERE name IN (SELECT holder FROM team_grant WHERE environment = ?2 UNION SELECT "
       "team FROM team_rule WHERE environment = ?2)",
-      context.revision(), op.name());
+      context.ensure_revision(), op.name());
   context.db.execute("DELETE FROM team_rule WHERE environment = ?", op.name());
   context.db.execute("DELETE FROM cluster WHERE environment = ?", op.name());
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = 1", op.name() + "/");
   for (Application& entry : load_applications(context.db)) {
-    if (std::erase(entry.anonymous_read, op.name()) == 0) continue;
+    if (std::erase(entry.anonymous_read_environments, op.name()) == 0) continue;
     save_record<kApplicationTable>(context, entry);
-    context.cursor.changes.identity_changed = true;
+    context.apply_state.pending_changes.identity_changed = true;
   }
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE environment = ?)",
-                 context.revision(), op.name());
+                 context.ensure_revision(), op.name());
   int grants = context.db.execute("DELETE FROM role_grant WHERE environment = ?", op.name());
   grants += context.db.execute("DELETE FROM team_grant WHERE environment = ?", op.name());
   const int keys =
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE environment = ? AND revoked = 0",
-                     context.revision(), op.name());
-  context.cursor.changes.identity_changed = context.cursor.changes.identity_changed || teams + grants + keys != 0 ||
+                     context.ensure_revision(), op.name());
+  context.apply_state.pending_changes.identity_changed = context.apply_state.pending_changes.identity_changed || teams + grants + keys != 0 ||
                                     !before->refuse_warnings.empty() || before->steps;
   context.audit_change(describe(*before), describe_revocations(grants, keys));
   end_subscriptions(context, op.name(), "");
@@ -494,7 +494,7 @@ Result<> apply(ApplyContext& context, const log::DeleteEnvironment& op) {
 
 Result<> apply(ApplyContext& context, const log::PutApplication& op) {
   const auto before = find_application(context.db, op.name());
-  context.set_action(before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create,
+  context.set_audit_action(before && !op.create_only() ? AuditAction::application_update : AuditAction::application_create,
                      op.name());
   if (before && op.create_only()) return fail(errors::ApplicationExists{.name = op.name()});
   if (!op.team().empty()) TRYV(require_team(context, op.team()));
@@ -512,28 +512,28 @@ Result<> apply(ApplyContext& context, const log::PutApplication& op) {
     after.config_teams.erase(entry.config());
     if (!entry.team().empty()) after.config_teams.emplace(entry.config(), entry.team());
   }
-  std::set<std::string> open(after.anonymous_read.begin(), after.anonymous_read.end());
+  std::set<std::string> open(after.anonymous_read_environments.begin(), after.anonymous_read_environments.end());
   open.insert(op.allow_anonymous_read().begin(), op.allow_anonymous_read().end());
   for (const std::string& environment : op.deny_anonymous_read())
     open.erase(environment);
-  after.anonymous_read.assign(open.begin(), open.end());
+  after.anonymous_read_environments.assign(open.begin(), open.end());
   if (before == after) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   const std::vector<std::string> weakened =
       before ? find_rules_weakened_by_team_changes(context, *before, after) : std::vector<std::string>();
   save_record<kApplicationTable>(context, after);
-  context.cursor.changes.identity_changed = true;      // permissions can depend on its team
+  context.apply_state.pending_changes.identity_changed = true;      // permissions can depend on its team
   if (before && before->team != after.team) {  // can pause or resume them
-    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.revision(), op.name());
+    context.db.execute("UPDATE subscription SET revision = ? WHERE application = ?", context.ensure_revision(), op.name());
   }
   context.audit_change(before ? describe(*before) : "", describe(after, weakened));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
-  context.set_action(AuditAction::application_delete, op.name());
+  context.set_audit_action(AuditAction::application_delete, op.name());
   const auto before = find_application(context.db, op.name());
   if (!before) return fail(errors::NoApplicationToDelete{.name = op.name()});
   TRYV(check_application_deletion(context, op));
@@ -547,21 +547,21 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
   context.db.execute("DELETE FROM imported WHERE instr(key, ?) = instr(key, '/')", "/" + op.name() + "/");
   context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.name());
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE application = ?)",
-                 context.revision(), op.name());
+                 context.ensure_revision(), op.name());
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE application = ?)",
-                 context.revision(), op.name());
+                 context.ensure_revision(), op.name());
   int grants = context.db.execute("DELETE FROM role_grant WHERE application = ?", op.name());
   grants += context.db.execute("DELETE FROM team_grant WHERE application = ?", op.name());
   const int keys =
       context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE applications = ? AND revoked = 0",
-                     context.revision(), op.name());
+                     context.ensure_revision(), op.name());
   // A key for several applications keeps the others. Its list cannot become empty: such a key was just revoked.
   context.db.execute(
       "UPDATE access_key SET revision = ?1, applications = trim(replace(char(10) || applications || char(10), char(10) "
       "|| ?2 || char(10), char(10)), char(10)) WHERE revoked = 0 AND instr(char(10) || applications || char(10), "
       "char(10) || ?2 || char(10)) > 0",
-      context.revision(), op.name());
-  context.cursor.changes.identity_changed = true;
+      context.ensure_revision(), op.name());
+  context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(describe(*before), describe_revocations(grants, keys));
   end_subscriptions(context, "", op.name());
   return {};
@@ -569,15 +569,15 @@ Result<> apply(ApplyContext& context, const log::DeleteApplication& op) {
 
 Result<> apply(ApplyContext& context, const log::PutCluster& op) {
   const auto before = find_cluster(context.db, op.environment(), op.application(), op.name());
-  context.set_action(before && !op.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
+  context.set_audit_action(before && !op.create_only() ? AuditAction::cluster_update : AuditAction::cluster_create,
                      fmt::format("{}/{}/{}", op.environment(), op.application(), op.name()));
-  if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.target()});
+  if (before && op.create_only()) return fail(errors::ClusterExists{.name = context.audit_target()});
   TRYV(require_environment(context, op.environment()));
   context.outcome.set_created(!before);
   Cluster after = before.value_or(new_cluster(context, op.environment(), op.application(), op.name()));
   if (op.has_description()) after.description = op.description();
   if (before == after) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   if (!before) TRYV(check_cluster_change_allowed(context, op.environment(), op.application(), op.name()));
@@ -589,7 +589,7 @@ Result<> apply(ApplyContext& context, const log::PutCluster& op) {
 
 Result<> apply(ApplyContext& context, const log::DeleteCluster& op) {
   const std::string scope = fmt::format("{}/{}/{}", op.environment(), op.application(), op.name());
-  context.set_action(AuditAction::cluster_delete, scope);
+  context.set_audit_action(AuditAction::cluster_delete, scope);
   const auto before = find_cluster(context.db, op.environment(), op.application(), op.name());
   if (!before) return fail(errors::NoClusterToDelete{.name = scope});
   TRYV(require_empty(count_with_prefix(context.db, scope + "/"), errors::NamedCluster{.name = scope}));

@@ -11,7 +11,7 @@ using testing::SizeIs;
 class ApplyEnvironments : public StateTest {
  protected:
   log::Command put_environment(const std::string& name, const std::string& description, bool create_only = false) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& op = *command.mutable_put_environment();
     op.set_name(name);
     op.set_description(description);
@@ -19,24 +19,24 @@ class ApplyEnvironments : public StateTest {
     return command;
   }
   log::Command delete_environment(const std::string& name) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_delete_environment()->set_name(name);
     return command;
   }
   log::Command put_application(const std::string& name, const std::string& team) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_put_application()->set_name(name);
     command.mutable_put_application()->set_team(team);
     return command;
   }
   log::Command delete_application(const std::string& name) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_delete_application()->set_name(name);
     return command;
   }
   log::Command put_cluster(const std::string& environment, const std::string& application, const std::string& name,
                            const std::string& description = "") {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& op = *command.mutable_put_cluster();
     op.set_environment(environment);
     op.set_application(application);
@@ -45,7 +45,7 @@ class ApplyEnvironments : public StateTest {
     return command;
   }
   log::Command delete_cluster(const std::string& environment, const std::string& application, const std::string& name) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& op = *command.mutable_delete_cluster();
     op.set_environment(environment);
     op.set_application(application);
@@ -58,7 +58,7 @@ class ApplyEnvironments : public StateTest {
     return command;
   }
   log::Command create_key(const std::string& id, const std::string& application, const std::string& environment = "") {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_create_access_key()->set_id(id);
     command.mutable_create_access_key()->add_applications(application);
     command.mutable_create_access_key()->set_environment(environment);
@@ -73,7 +73,7 @@ class ApplyEnvironments : public StateTest {
 };
 
 TEST_F(ApplyEnvironments, KeepOmittedFieldsOfAnEnvironment) {
-  auto look = commands.make();
+  auto look = commands.make_command();
   auto& op = *look.mutable_put_environment();
   op.set_name("prod");
   op.set_order(3);
@@ -84,18 +84,18 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsOfAnEnvironment) {
   const Environment prod = queries.list_environments().value().at(1);
   EXPECT_EQ(prod.name, "prod");
   EXPECT_EQ(prod.description, "what customers use");
-  EXPECT_EQ(prod.order, 3u);
+  EXPECT_EQ(prod.sort_order, 3u);
   EXPECT_EQ(prod.color, "red");
   EXPECT_TRUE(prod.production);
-  EXPECT_EQ(audit().front().before, R"({"description":"","order":3,"color":"red","production":true})");
+  EXPECT_EQ(audit_records().front().before_json, R"({"description":"","order":3,"color":"red","production":true})");
   run(put_environment("dev", "x"));
-  EXPECT_EQ(audit().front().after, R"({"description":"x"})") << "fields without a value are left out";
+  EXPECT_EQ(audit_records().front().after_json, R"({"description":"x"})") << "fields without a value are left out";
 }
 
 TEST_F(ApplyEnvironments, InitializeTheAppearanceOfEnvironments) {
   TempDirectory other;
   auto fresh = State::open(other.path() / "state.db").value();
-  auto command = commands.initialize();
+  auto command = commands.initialize_cluster();
   auto& prod = *command.mutable_initialize_cluster()->add_environment_details();
   prod.set_name("prod");
   prod.set_order(3);
@@ -103,9 +103,9 @@ TEST_F(ApplyEnvironments, InitializeTheAppearanceOfEnvironments) {
   ASSERT_TRUE(fresh->apply(1, command.SerializeAsString()));
   ASSERT_TRUE(fresh->commit());
   const auto found = Queries(other.path() / "state.db").list_environments().value();
-  EXPECT_EQ(found.at(0).order, 0u);
+  EXPECT_EQ(found.at(0).sort_order, 0u);
   EXPECT_FALSE(found.at(0).production);
-  EXPECT_EQ(found.at(1).order, 3u);
+  EXPECT_EQ(found.at(1).sort_order, 3u);
   EXPECT_TRUE(found.at(1).production);
 }
 
@@ -117,7 +117,7 @@ TEST_F(ApplyEnvironments, InitializeEnvironmentsAndTheAdministrator) {
   EXPECT_EQ(identity.users[0].name, "admin");
   EXPECT_EQ(identity.users[0].password_hash, "$argon2id$of-admin");
   EXPECT_THAT(identity.users[0].grants, ElementsAre(Grant{Role::admin, {}}));
-  EXPECT_THAT(run(commands.initialize()), IsRejected(Code::already_exists));
+  EXPECT_THAT(run(commands.initialize_cluster()), IsRejected(Code::already_exists));
 }
 
 TEST_F(ApplyEnvironments, CreateChangeAndDeleteAnEnvironment) {
@@ -128,10 +128,10 @@ TEST_F(ApplyEnvironments, CreateChangeAndDeleteAnEnvironment) {
   EXPECT_EQ(queries.list_environments().value().back().description, "two");
   EXPECT_THAT(run(put_environment("test", "three", true)), IsRejected(Code::already_exists));
 
-  const auto records = audit({.action = "environment.update"});
+  const auto records = audit_records({.action = "environment.update"});
   ASSERT_THAT(records, SizeIs(1));
-  EXPECT_EQ(records[0].before, R"({"description":"one"})");
-  EXPECT_EQ(records[0].after, R"({"description":"two"})");
+  EXPECT_EQ(records[0].before_json, R"({"description":"one"})");
+  EXPECT_EQ(records[0].after_json, R"({"description":"two"})");
 
   run_ok(delete_environment("test"));
   EXPECT_THAT(environments(), ElementsAre("dev", "prod", "staging"));
@@ -145,17 +145,17 @@ TEST_F(ApplyEnvironments, KeepOmittedFieldsAtTheTimeOfTheCommand) {
   run_ok(cluster);
   run_ok(put_environment("test", "for tests"));
 
-  auto change = commands.make();
+  auto change = commands.make_command();
   change.mutable_put_application()->set_name("shop");
   change.mutable_put_application()->set_description("sells");
   run_ok(change);
   const Application shop = queries.get_application("shop").value();
   EXPECT_EQ(shop.team, "sales");
   EXPECT_EQ(shop.description, "sells");
-  EXPECT_EQ(audit({.action = "application.update"}).at(0).after, R"({"description":"sells","team":"sales"})");
+  EXPECT_EQ(audit_records({.action = "application.update"}).at(0).after_json, R"({"description":"sells","team":"sales"})");
 
   const auto was = revision();
-  change = commands.make();
+  change = commands.make_command();
   change.mutable_put_environment()->set_name("test");
   EXPECT_FALSE(run_ok(change).created());
   change = put_cluster("dev", "shop", "beijing");
@@ -191,7 +191,7 @@ TEST_F(ApplyEnvironments, RejectTheDeletionOfPlacesWithConfigsOrDrafts) {
     EXPECT_THAT(outcome, IsRejected(Code::conflict));
     EXPECT_THAT(error_message(outcome), HasReason("not_empty", {{"configs", 1}, {"drafts", 1}}));
   }
-  run_ok(commands.remove("dev/shop/default/a.txt"));
+  run_ok(commands.delete_config("dev/shop/default/a.txt"));
   EXPECT_THAT(run(delete_cluster("dev", "shop", "default")), IsRejected(Code::conflict));
   run_ok(commands.discard_draft("dev/shop/default/b.txt"));
   run_ok(delete_cluster("dev", "shop", "default"));
@@ -236,7 +236,7 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirApplication) {
   EXPECT_EQ(identity.users.at(1).revision, outcome.revision());
   EXPECT_TRUE(identity.access_keys.at(0).revoked);
   EXPECT_FALSE(identity.access_keys.at(1).revoked);
-  EXPECT_EQ(audit({.action = "application.delete"}).at(0).after, R"({"removed_grants":2,"revoked_keys":1})");
+  EXPECT_EQ(audit_records({.action = "application.delete"}).at(0).after_json, R"({"removed_grants":2,"revoked_keys":1})");
 }
 
 TEST_F(ApplyEnvironments, TakeADeletedApplicationFromItsKeysAndRevokeThemWithTheLast) {
@@ -270,11 +270,11 @@ TEST_F(ApplyEnvironments, DeleteGrantsWithTheirEnvironment) {
   EXPECT_THAT(identity.users.at(1).grants, ElementsAre(Grant{Role::publisher, {}}));
   EXPECT_TRUE(identity.access_keys.at(0).revoked);
   EXPECT_FALSE(identity.access_keys.at(1).revoked);
-  EXPECT_EQ(audit({.action = "environment.delete"}).at(0).after, R"({"removed_grants":2,"revoked_keys":1})");
+  EXPECT_EQ(audit_records({.action = "environment.delete"}).at(0).after_json, R"({"removed_grants":2,"revoked_keys":1})");
 
   apply(delete_environment("dev"));
   EXPECT_FALSE(commit().identity_changed) << "nothing was granted there";
-  EXPECT_EQ(audit({.action = "environment.delete"}).at(0).after, "");
+  EXPECT_EQ(audit_records({.action = "environment.delete"}).at(0).after_json, "");
 }
 
 TEST_F(ApplyEnvironments, CreateChangeAndDeleteClusters) {

@@ -22,7 +22,7 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   std::string address;
   PurgeWatermark deletion{.release_id = tombstone};
   // The newest release stays, so that its id is not used again.
-  if (Rows rows = db.query(
+  if (RowCursor rows = db.query(
           "SELECT c.key, r.revision, r.time FROM release r CROSS JOIN config c ON c.number = r.config "
           "WHERE r.id = ?1 AND c.release = ?1 AND r.id < (SELECT max(id) FROM release) AND " CC_CAN_PURGE_CONFIG
           " AND NOT EXISTS (SELECT 1 FROM release WHERE config = c.number AND id <> ?1)",
@@ -30,12 +30,12 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
       rows.next()) {
     address = rows.get_string(0);
     deletion.revision = rows.get_uint(1);
-    deletion.time = rows.get_time(2);
+    deletion.deleted_at = rows.get_timestamp(2);
   } else {
     return;
   }
   db.execute("DELETE FROM release WHERE id = ?", tombstone);
-  purge_release_change(db, tombstone, deletion.revision);
+  purge_release_from_change_log(db, tombstone, deletion.revision);
   db.execute("DELETE FROM config WHERE key = ?", address);
   db.execute("DELETE FROM imported WHERE key = ?", address);
   db.execute("DELETE FROM pipeline_mark WHERE key = ?", address);
@@ -43,28 +43,28 @@ void purge_config(ApplyContext& context, std::uint64_t tombstone) {
   db.execute("DELETE FROM gray_period WHERE key = ?", address);
   db.execute("DELETE FROM gray_content WHERE key = ?", address);
   advance_purge_watermark(db, deletion);
-  context.cursor.latest_releases.erase(address);
-  context.cursor.gray_addresses.erase(address);
-  context.cursor.changes.purged_configs.push_back({.address = std::move(address), .revision = deletion.revision});
+  context.apply_state.latest_releases.erase(address);
+  context.apply_state.gray_addresses.erase(address);
+  context.apply_state.pending_changes.purged_configs.push_back({.address = std::move(address), .revision = deletion.revision});
 }
 
 }  // namespace
 
-void advance_purge_watermark(Database& database, const PurgeWatermark& deletion) {
+void advance_purge_watermark(Database& database, const PurgeWatermark& watermark) {
   database.execute("UPDATE forgotten SET release = max(release, ?), revision = max(revision, ?), time = max(time, ?)",
-               deletion.release_id, deletion.revision, to_unix_ms(deletion.time));
+               watermark.release_id, watermark.revision, to_unix_ms(watermark.deleted_at));
 }
 
 PurgeWatermark read_purge_watermark(Database& database) {
-  Rows rows = database.query("SELECT release, revision, time FROM forgotten");
-  return rows.next() ? PurgeWatermark{rows.get_uint(0), rows.get_uint(1), rows.get_time(2)} : PurgeWatermark{};
+  RowCursor rows = database.query("SELECT release, revision, time FROM forgotten");
+  return rows.next() ? PurgeWatermark{rows.get_uint(0), rows.get_uint(1), rows.get_timestamp(2)} : PurgeWatermark{};
 }
 
 Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
   // Deletes only rows that the archive already had at the previous command: since then, every node knows this and reads
   // them from the archive.
-  const std::uint64_t max_release_id = context.cursor.archived.max_purgeable_release_id();
-  const std::uint64_t max_audit_id = std::min(context.cursor.archived.max_purgeable_audit_id(), op.max_audit_id());
+  const std::uint64_t max_release_id = context.apply_state.archive_progress.max_purgeable_release_id();
+  const std::uint64_t max_audit_id = std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), op.max_audit_id());
   for (const std::uint64_t id : op.releases()) {
     if (id <= max_release_id) delete_old_release(context.db, id);
   }
@@ -74,27 +74,27 @@ Result<> apply(ApplyContext& context, const log::PurgeHistory& op) {
     if (id <= max_release_id) purge_config(context, id);
   }
   if (op.has_outcome_ttl_ms()) {
-    context.cursor.idempotency_keys.purge_older_than(context.db, context.options,
+    context.apply_state.idempotency_store.purge_older_than(context.db, context.options,
                                                       std::chrono::milliseconds(op.outcome_ttl_ms()));
   }
-  context.cursor.audit_quotas.delete_up_to(context.db, max_audit_id);
-  purge_gray_changes(context.db);
+  context.apply_state.audit_quotas.delete_records_up_to(context.db, max_audit_id);
+  purge_orphaned_gray_changes(context.db);
 
   for (const std::string& token : op.tokens())
     context.db.execute("DELETE FROM revoked_token WHERE id = ?", token);
   for (const std::string& key_id : op.access_keys())
     context.db.execute("DELETE FROM access_key WHERE id = ? AND (revoked = 1 OR expires IS NOT NULL)", key_id);
-  if (op.access_keys_size() + op.tokens_size() > 0) context.cursor.changes.identity_changed = true;
+  if (op.access_keys_size() + op.tokens_size() > 0) context.apply_state.pending_changes.identity_changed = true;
   if (op.has_elapsed_ms()) {
     advance_cluster_clock(context.db, {.elapsed = std::chrono::milliseconds(op.elapsed_ms()),
-                                       .revision = context.cursor.position.revision,
-                                       .audit_id = context.cursor.last_audit_id});
+                                       .revision = context.apply_state.position.revision,
+                                       .last_audit_id = context.apply_state.last_audit_id});
   }
 
-  context.cursor.archived =
-      ArchiveProgress{.enabled = op.archive_enabled(), .release_id = op.archived_release(), .audit_id = op.archived_audit()};
-  context.db.execute("UPDATE archived SET used = ?, release = ?, audit = ?", context.cursor.archived.enabled,
-                 context.cursor.archived.release_id, context.cursor.archived.audit_id);
+  context.apply_state.archive_progress =
+      ArchiveProgress{.enabled = op.archive_enabled(), .last_release_id = op.archived_release(), .last_audit_id = op.archived_audit()};
+  context.db.execute("UPDATE archived SET used = ?, release = ?, audit = ?", context.apply_state.archive_progress.enabled,
+                 context.apply_state.archive_progress.last_release_id, context.apply_state.archive_progress.last_audit_id);
   return {};
 }
 

@@ -14,13 +14,13 @@ class HistoryAge : public StateTest {
   // Lets the cluster's clock run on, and deletes what the leader would delete.
   ChangeSet pass(std::chrono::milliseconds time) {
     for (const auto elapsed : {now_ + std::chrono::milliseconds(1), now_ + time}) {
-      log::Command tick = commands.make();
+      log::Command tick = commands.make_command();
       tick.mutable_purge_history()->set_elapsed_ms(static_cast<std::uint64_t>(elapsed.count()));
       run_ok(tick);
     }
     now_ += time;
-    const auto old = queries.find_purge_candidates({.max_releases = 100, .audit_ttl = 100 * kAge, .history_ttl = kAge}, Timestamp{}, 100).value();
-    log::Command purge = commands.make();
+    const auto old = queries.find_purge_candidates({.max_releases_per_config = 100, .audit_ttl = 100 * kAge, .history_ttl = kAge}, Timestamp{}, 100).value();
+    log::Command purge = commands.make_command();
     purge.mutable_purge_history()->mutable_releases()->Assign(old.release_ids.begin(), old.release_ids.end());
     purge.mutable_purge_history()->mutable_tombstones()->Assign(old.tombstone_ids.begin(), old.tombstone_ids.end());
     apply(purge);
@@ -52,11 +52,11 @@ TEST_F(HistoryAge, KeepsEachReleaseThatWasPublishedWithinIt) {
 
 TEST_F(HistoryAge, ForgetsADeletedConfigWhoseKeyThenBeginsAnew) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
-  const Revision deleted = run_ok(commands.remove(kAddress)).revision();
+  const Revision deleted = run_ok(commands.delete_config(kAddress)).revision();
   EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty()) << "the id of the newest release must not be used again";
   run_ok(commands.publish(kOtherAddress, "a: 1\n"));
   EXPECT_EQ(pass(kAge).purged_configs.at(0).address, kAddress);
-  EXPECT_FALSE(release(kAddress));
+  EXPECT_FALSE(find_release(kAddress));
   EXPECT_EQ(queries.get_purge_watermark().value().revision, deleted);
   run_ok(commands.publish(kAddress, "a: 2\n"));
   EXPECT_THAT(release_numbers(kAddress), testing::ElementsAre(1));
@@ -64,7 +64,7 @@ TEST_F(HistoryAge, ForgetsADeletedConfigWhoseKeyThenBeginsAnew) {
 
 TEST_F(HistoryAge, KeepsADeletedConfigWithADraft) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
   run_ok(commands.save_draft(kAddress, "a: 2\n"));
   run_ok(commands.publish(kOtherAddress, "a: 1\n"));
   EXPECT_THAT(pass(2 * kAge).purged_configs, testing::IsEmpty());
@@ -74,15 +74,15 @@ TEST_F(HistoryAge, KeepsADeletedConfigWithADraft) {
 
 TEST_F(HistoryAge, KeepsAConfigThatWasPublishedAgainMeanwhile) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
   run_ok(commands.publish(kAddress, "a: 2\n"));
-  log::Command late = commands.make();
+  log::Command late = commands.make_command();
   late.mutable_purge_history()->add_releases(1);
   for (const std::uint64_t id : {2u, 3u})
     late.mutable_purge_history()->add_tombstones(id);
   run_ok(commands.publish(kOtherAddress, "a: 1\n"));
   run_ok(late);
-  EXPECT_EQ(release(kAddress)->number, 2u);
+  EXPECT_EQ(find_release(kAddress)->number, 2u);
 }
 
 }  // namespace

@@ -11,15 +11,15 @@ using namespace std::chrono_literals;
 
 class HistoryRetention : public StateTest {
  protected:
-  explicit HistoryRetention(Options options = {}) : StateTest(options) {
+  explicit HistoryRetention(StateOptions options = {}) : StateTest(options) {
     for (int i = 1; i <= 4; ++i)
       run_ok(commands.publish(kAddress, "a: " + std::to_string(i) + "\n"));
     run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-    run_ok(commands.remove(kOtherAddress));
+    run_ok(commands.delete_config(kOtherAddress));
   }
 
   log::Command purge(std::initializer_list<std::uint64_t> releases, std::uint64_t audit_until = 0) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& op = *command.mutable_purge_history();
     for (const auto id : releases)
       op.add_releases(id);
@@ -35,19 +35,19 @@ class HistoryRetention : public StateTest {
   }
   std::vector<std::uint64_t> releases() {
     std::vector<std::uint64_t> found;
-    for (const auto& entry : ChangeFeed(file).read({}, {}, {}).value().releases)
+    for (const auto& entry : ChangeFeed(file).read_batch({}, {}, {}).value().releases)
       found.push_back(entry.id);
     return found;
   }
   std::vector<std::uint64_t> audit_ids() {
     std::vector<std::uint64_t> found;
-    for (const auto& entry : ChangeFeed(file).read({}, {}, {}).value().audits)
+    for (const auto& entry : ChangeFeed(file).read_batch({}, {}, {}).value().audit_records)
       found.push_back(entry.id);
     return found;
   }
   Queries::PurgeCandidates forgettable(std::uint64_t versions, std::chrono::milliseconds audit = 100h,
                                    std::size_t limit = 1000) {
-    return Queries(file).find_purge_candidates({.max_releases = versions, .audit_ttl = audit}, Timestamp(), limit).value();
+    return Queries(file).find_purge_candidates({.max_releases_per_config = versions, .audit_ttl = audit}, Timestamp(), limit).value();
   }
   log::Command at(std::chrono::milliseconds elapsed) {
     log::Command command = purge({});
@@ -66,7 +66,7 @@ TEST_F(HistoryRetention, ReturnsVersionsBeyondTheLimitOfEachConfig) {
 TEST_F(HistoryRetention, DeletesOldVersionsButNeverTheLatest) {
   run_ok(purge({1, 2, 4, 5, 6}));
   EXPECT_THAT(releases(), ElementsAre(3, 4, 6)) << "4 is published, 6 is the tombstone that the config points to";
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 4\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 4\n");
 }
 
 TEST_F(HistoryRetention, FindsOldAuditRecordsByTheClockOfTheCluster) {

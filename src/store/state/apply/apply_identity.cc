@@ -28,7 +28,7 @@ struct StoredUser {
 };
 
 std::optional<StoredUser> find_user(Database& db, const std::string& name) {
-  Rows rows = db.query(
+  RowCursor rows = db.query(
       "SELECT display_name, password_hash, disabled, token_epoch, account, group_names, disabled_by_directory "
       "FROM user WHERE name = ?",
       name);
@@ -38,7 +38,7 @@ std::optional<StoredUser> find_user(Database& db, const std::string& name) {
                     .disabled = rows.get_bool(2),
                     .token_epoch = rows.get_uint(3),
                     .account = rows.get_string(4),
-                    .groups = LineListCodec::parse(rows.get_view(5)),
+                    .groups = LineListCodec::parse(rows.get_string_view(5)),
                     .disabled_by_directory = rows.get_bool(6)};
 }
 
@@ -51,11 +51,11 @@ Result<StoredUser> require_user(ApplyContext& context, const std::string& name) 
 // Another enabled user must keep all permissions. Teams do not count: a directory could empty them.
 Result<> require_other_administrator(ApplyContext& context, const std::string& user) {
   bool is_admin = false, has_other_admin = false;
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT g.user FROM role_grant g JOIN user u ON u.name = g.user WHERE g.role = 'admin' AND g.environment = '' "
       "AND g.application = '' AND g.team = '' AND u.disabled = 0");
   while (rows.next())
-    (rows.get_view(0) == user ? is_admin : has_other_admin) = true;
+    (rows.get_string_view(0) == user ? is_admin : has_other_admin) = true;
   if (!is_admin || has_other_admin) return {};
   return fail(errors::LastAdministrator{.user = user});
 }
@@ -63,21 +63,21 @@ Result<> require_other_administrator(ApplyContext& context, const std::string& u
 void add_user(ApplyContext& context, const std::string& name, const std::string& display_name,
               const std::string& password_hash, bool disabled, const std::string& account = {}) {
   // Revisions are unique, so tokens of an earlier user with the same name stay invalid.
-  const Revision token_epoch = context.revision();
+  const Revision token_epoch = context.ensure_revision();
   context.db.execute("INSERT INTO user VALUES (?, ?, ?, ?, ?, ?, ?, ?, '', 0, 0)", name, display_name, Blob{password_hash},
-                 disabled, context.command.time_ms(), token_epoch, context.revision(), account);
-  context.cursor.changes.identity_changed = true;
+                 disabled, context.command.time_ms(), token_epoch, context.ensure_revision(), account);
+  context.apply_state.pending_changes.identity_changed = true;
 }
 
 void revoke_all_tokens(ApplyContext& context, const std::string& user) {
-  context.db.execute("UPDATE user SET token_epoch = ? WHERE name = ?", context.revision(), user);
+  context.db.execute("UPDATE user SET token_epoch = ? WHERE name = ?", context.ensure_revision(), user);
   context.db.execute("DELETE FROM revoked_token WHERE user = ?", user);  // the new token epoch rejects them
-  context.cursor.changes.identity_changed = true;
+  context.apply_state.pending_changes.identity_changed = true;
 }
 
 // Expired tokens are rejected anyway, and are not counted.
 std::uint64_t count_revoked_tokens(ApplyContext& context, const std::string& user) {
-  Rows rows = context.db.query("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
+  RowCursor rows = context.db.query("SELECT count(*) FROM revoked_token WHERE user = ? AND expires >= ?", user,
                                context.command.time_ms());
   return rows.next() ? rows.get_uint(0) : 0;
 }
@@ -87,7 +87,7 @@ Result<> check_delegated_key_quota(ApplyContext& context) {
   constexpr std::uint64_t kMaxDelegatedKeys = 1000;
   const std::string& user = context.command.actor();
   TRYV(require_user(context, user));  // if it has just been deleted, nothing would end the key
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT count(*) FROM access_key WHERE created_by = ? AND revoked = 0 AND (expires IS NULL OR expires > ?)", user,
       context.command.time_ms());
   if (!rows.next() || rows.get_uint(0) < kMaxDelegatedKeys) return {};
@@ -129,14 +129,14 @@ std::string join_lines(const google::protobuf::RepeatedPtrField<std::string>& it
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
-  context.set_action(AuditAction::initialize, op.cluster_id());
-  if (!context.cursor.position.cluster_id.empty()) return fail(errors::InstallationExists{});
-  context.cursor.position.cluster_id = op.cluster_id();
-  context.cursor.position.command_version = std::max(context.cursor.position.command_version, op.version());
+  context.set_audit_action(AuditAction::initialize, op.cluster_id());
+  if (!context.apply_state.position.cluster_id.empty()) return fail(errors::InstallationExists{});
+  context.apply_state.position.cluster_id = op.cluster_id();
+  context.apply_state.position.command_version = std::max(context.apply_state.position.command_version, op.version());
   if (!op.keyring().empty()) put_keyring(context, op.keyring());
   for (const std::string& name : op.environments()) {
     context.db.execute("INSERT OR IGNORE INTO environment (name, description, revision, created) VALUES (?, '', ?, ?)",
-                   name, context.revision(), context.command.time_ms());
+                   name, context.ensure_revision(), context.command.time_ms());
   }
   for (const log::PutEnvironment& item : op.environment_details()) {
     context.db.execute("UPDATE environment SET ordinal = ?, color = ?, production = ? WHERE name = ?", item.order(),
@@ -156,7 +156,7 @@ Result<> apply(ApplyContext& context, const log::InitializeCluster& op) {
 
 Result<> apply(ApplyContext& context, const log::PutUser& op) {
   const auto before = find_user(context.db, op.name());
-  context.set_action(before && !op.create_only() ? AuditAction::user_update : AuditAction::user_create, op.name());
+  context.set_audit_action(before && !op.create_only() ? AuditAction::user_update : AuditAction::user_create, op.name());
   TRYV(check_credential_is_encrypted(context, op.password_hash()));
   if (!op.expected_account().empty() &&
       (!before || before->account != op.expected_account() || (before->disabled && !before->disabled_by_directory))) {
@@ -184,7 +184,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   const bool by_directory = op.has_disabled() ? disabled && op.disabled_by_directory() : before->disabled_by_directory;
   if (!new_password && display_name == before->display_name && disabled == before->disabled &&
       groups == before->groups && by_directory == before->disabled_by_directory) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   if (disabled && !before->disabled) {
@@ -193,15 +193,15 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
   }
   context.db.execute(
       "UPDATE user SET display_name = ?, disabled = ?, disabled_by_directory = ?, revision = ? WHERE name = ?",
-      display_name, disabled, by_directory, context.revision(), op.name());
+      display_name, disabled, by_directory, context.ensure_revision(), op.name());
   if (new_password)
     context.db.execute("UPDATE user SET password_hash = ?, password_reset = 0 WHERE name = ?", Blob{op.password_hash()},
                    op.name());
   if (groups != before->groups) store_groups(context, op.name(), groups);
   // Old tokens of a user must not become valid again when the user is enabled.
   if (new_password || (disabled && !before->disabled)) revoke_all_tokens(context, op.name());
-  if (new_password || (!disabled && before->disabled)) context.cursor.changes.unlocked_users.push_back(op.name());
-  context.cursor.changes.identity_changed = true;
+  if (new_password || (!disabled && before->disabled)) context.apply_state.pending_changes.unlocked_users.push_back(op.name());
+  context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(
       describe(before->display_name, before->disabled, false, before->groups, before->disabled_by_directory),
       describe(display_name, disabled, new_password, groups, by_directory));
@@ -211,7 +211,7 @@ Result<> apply(ApplyContext& context, const log::PutUser& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
-  context.set_action(AuditAction::user_delete, op.name());
+  context.set_audit_action(AuditAction::user_delete, op.name());
   TRY(const StoredUser before, require_user(context, op.name()));
   TRYV(require_other_administrator(context, op.name()));
   report_user_dependents(context, op.name(), UserDeactivation::deleted);
@@ -219,10 +219,10 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
   context.db.execute("DELETE FROM role_grant WHERE user = ?", op.name());
   context.db.execute(
       "UPDATE team SET revision = ? WHERE name IN (SELECT team FROM team_member WHERE is_group = 0 AND name = ?)",
-      context.revision(), op.name());
+      context.ensure_revision(), op.name());
   context.db.execute("DELETE FROM team_member WHERE is_group = 0 AND name = ?", op.name());
   context.db.execute("DELETE FROM revoked_token WHERE user = ?", op.name());
-  context.cursor.changes.identity_changed = true;
+  context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(describe(before.display_name, before.disabled, false), "");
   if (!before.account.empty()) record_deleted_sso_author(context.db, op.name(), before.account);
   deactivate_user_dependents(context, op.name(), UserDeactivation::deleted);
@@ -230,7 +230,7 @@ Result<> apply(ApplyContext& context, const log::DeleteUser& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::SetPassword& op) {
-  context.set_action(op.reset() ? AuditAction::user_reset_password : AuditAction::user_password, op.name());
+  context.set_audit_action(op.reset() ? AuditAction::user_reset_password : AuditAction::user_password, op.name());
   TRYV(check_credential_is_encrypted(context, op.password_hash()));
   TRY(const StoredUser before, require_user(context, op.name()));
   if (op.epoch() != 0 && op.epoch() != before.token_epoch) {
@@ -240,16 +240,16 @@ Result<> apply(ApplyContext& context, const log::SetPassword& op) {
     return fail(errors::ResetUserDisabled{.user = op.name()});
   }
   context.db.execute("UPDATE user SET password_hash = ?, password_reset = ?, revision = ? WHERE name = ?",
-                 Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.revision(),
+                 Blob{op.password_hash()}, op.reset() ? context.command.time_ms() : 0, context.ensure_revision(),
                  op.name());
   revoke_all_tokens(context, op.name());
-  context.cursor.changes.unlocked_users.push_back(op.name());
+  context.apply_state.pending_changes.unlocked_users.push_back(op.name());
   context.audit_change("", to_json_string({{"password", "changed"}}));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
-  context.set_action(op.revoke() ? AuditAction::grant_revoke : AuditAction::grant_add, op.user());
+  context.set_audit_action(op.revoke() ? AuditAction::grant_revoke : AuditAction::grant_add, op.user());
   TRYV(require_user(context, op.user()));
   TRY(const Role role, parse_role(op.role()));
   const Grant grant{role, scope_from_proto(op.scope())};
@@ -270,24 +270,24 @@ Result<> apply(ApplyContext& context, const log::ChangeGrant& op) {
         "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
         op.user(), op.role(), grant.scope.environment, grant.scope.application, grant.scope.team);
   } else {
-    TRYV(require_scope(context, grant.scope));
+    TRYV(require_scope_exists(context, grant.scope));
     if (exists) {
-      context.audit_unchanged();
+      context.audit_no_op();
       return {};
     }
     context.db.execute("INSERT INTO role_grant VALUES (?, ?, ?, ?, ?)", op.user(), op.role(), grant.scope.environment,
                    grant.scope.application, grant.scope.team);
     context.outcome.set_created(true);
   }
-  context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.revision(), op.user());
+  context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.ensure_revision(), op.user());
   if (role_allows(role, Permission::manage_applications)) touch_owned_subscriptions(context, op.user());
-  context.cursor.changes.identity_changed = true;
-  context.audit_change(op.revoke() ? describe_grant(grant) : "", op.revoke() ? "" : describe_grant(grant));
+  context.apply_state.pending_changes.identity_changed = true;
+  context.audit_change(op.revoke() ? grant_to_audit_json(grant) : "", op.revoke() ? "" : grant_to_audit_json(grant));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
-  context.set_action(AuditAction::key_create, op.id());
+  context.set_audit_action(AuditAction::key_create, op.id());
   TRYV(check_credential_is_encrypted(context, op.encrypted_text()));
   if (context.db.query("SELECT 1 FROM access_key WHERE id = ?", op.id()).next())
     return fail(errors::AccessKeyExists{.id = op.id()});
@@ -299,9 +299,9 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
   context.db.execute("INSERT INTO access_key VALUES (?, ?, ?, ?, ?, ?, ?, 0, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0)", op.id(),
                  op.secret_hash(), op.description(), join_lines(op.applications()), op.environment(),
                  join_lines(op.addresses()), expires, context.command.actor(), context.command.time_ms(),
-                 context.revision(), Blob{op.encrypted_text()}, op.role().empty() ? std::string("viewer") : op.role(),
+                 context.ensure_revision(), Blob{op.encrypted_text()}, op.role().empty() ? std::string("viewer") : op.role(),
                  secrets, op.delegated(), op.name());
-  context.cursor.changes.identity_changed = true;
+  context.apply_state.pending_changes.identity_changed = true;
   context.outcome.set_created(true);
   context.outcome.set_id(op.id());
   boost::json::object details{{"applications", boost::json::array(op.applications().begin(), op.applications().end())},
@@ -319,33 +319,33 @@ Result<> apply(ApplyContext& context, const log::CreateAccessKey& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::RevokeAccessKey& op) {
-  context.set_action(AuditAction::key_revoke, op.id());
+  context.set_audit_action(AuditAction::key_revoke, op.id());
   {
-    Rows rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", op.id());
+    RowCursor rows = context.db.query("SELECT revoked FROM access_key WHERE id = ?", op.id());
     if (!rows.next()) return fail(errors::AccessKeyNotFound{.id = op.id()});
     if (rows.get_bool(0)) {
-      context.audit_unchanged();
+      context.audit_no_op();
       return {};
     }
   }
   report_access_key_dependents(context, op.id());
-  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), op.id());
-  context.cursor.changes.identity_changed = true;
+  context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(), op.id());
+  context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(R"({"revoked":false})", R"({"revoked":true})");
   deactivate_access_key_dependents(context, op.id());
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::RevokeToken& op) {
-  context.set_action(AuditAction::token_revoke, op.user());
+  context.set_audit_action(AuditAction::token_revoke, op.user());
   context.db.execute("INSERT OR REPLACE INTO revoked_token VALUES (?, ?, ?, ?)", op.token_id(), op.user(),
-                 op.expires_ms(), context.revision());
+                 op.expires_ms(), context.ensure_revision());
   boost::json::object after{{"token_id", op.token_id()}};
   if (count_revoked_tokens(context, op.user()) > context.options.max_revoked_tokens_per_user) {
     revoke_all_tokens(context, op.user());
     after["all_tokens"] = "ended";
   } else {
-    context.cursor.changes.revoked_tokens.push_back({.id = op.token_id(), .expires_at = from_unix_ms(op.expires_ms())});
+    context.apply_state.pending_changes.revoked_tokens.push_back({.id = op.token_id(), .expires_at = from_unix_ms(op.expires_ms())});
   }
   context.audit_change("", to_json_string(after));
   return {};
@@ -355,22 +355,22 @@ Result<> apply(ApplyContext& context, const log::PutTokenKeys& op) {
   context.db.execute("DELETE FROM token_key");
   for (const std::string& key : op.public_keys())
     context.db.execute("INSERT OR IGNORE INTO token_key VALUES (?)", key);
-  context.cursor.changes.identity_changed = true;
+  context.apply_state.pending_changes.identity_changed = true;
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::RaiseVersion& op) {
-  context.cursor.position.command_version = std::max(context.cursor.position.command_version, op.version());
+  context.apply_state.position.command_version = std::max(context.apply_state.position.command_version, op.version());
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::RecordAudit& op) {
-  context.set_action(op.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
+  context.set_audit_action(op.unlocked_user().empty() ? AuditAction::audit_record : AuditAction::user_unlock,
                      op.unlocked_user());
   if (!op.unlocked_user().empty()) {
     TRYV(require_user(context, op.unlocked_user()));
     context.audit_attempt(context.make_audit_record(), std::string(kRetainedAuditBucket));
-    context.cursor.changes.unlocked_users.push_back(op.unlocked_user());
+    context.apply_state.pending_changes.unlocked_users.push_back(op.unlocked_user());
   }
   store_audit_records(context, op);
   return {};

@@ -12,13 +12,13 @@ using testing::SizeIs;
 class Users : public StateTest {
  protected:
   log::Command set_password(const std::string& name, const std::string& hash) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_set_password()->set_name(name);
     command.mutable_set_password()->set_password_hash(hash);
     return command;
   }
   log::Command delete_user(const std::string& name) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_delete_user()->set_name(name);
     return command;
   }
@@ -66,7 +66,7 @@ TEST_F(Users, KeepOmittedFields) {
   run_ok(commands.put_user("li", "$argon2id$2"));  // the other fields are absent
   EXPECT_TRUE(user("li").disabled);
   EXPECT_EQ(user("li").display_name, "Li Si");
-  EXPECT_EQ(audit({.action = "user.update"}).at(0).after,
+  EXPECT_EQ(audit_records({.action = "user.update"}).at(0).after_json,
             R"({"display_name":"Li Si","disabled":true,"password":"changed"})");
 }
 
@@ -218,16 +218,16 @@ TEST_F(Users, KeepPasswordHashesOutOfTheAuditLog) {
   run_ok(commands.put_user("li", "$argon2id$secret"));
   run_ok(set_password("li", "$argon2id$secret"));
   run_ok(commands.put_user("li", "$argon2id$secret2"));
-  for (const AuditRecord& record : audit())
-    EXPECT_THAT(record.before + record.after + record.message, Not(HasSubstr("argon2id")));
-  EXPECT_THAT(audit({.action = "user.password"}), SizeIs(1));
+  for (const AuditRecord& record : audit_records())
+    EXPECT_THAT(record.before_json + record.after_json + record.message, Not(HasSubstr("argon2id")));
+  EXPECT_THAT(audit_records({.action = "user.password"}), SizeIs(1));
 }
 
 class Keys : public StateTest {
  protected:
-  explicit Keys(Options options = {}) : StateTest(options) {}
+  explicit Keys(StateOptions options = {}) : StateTest(options) {}
   log::Command create(const std::string& id) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& op = *command.mutable_create_access_key();
     op.set_id(id);
     op.set_secret_hash("hash-of-" + id);
@@ -240,7 +240,7 @@ class Keys : public StateTest {
     return command;
   }
   log::Command revoke(const std::string& id) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_revoke_access_key()->set_id(id);
     return command;
   }
@@ -260,12 +260,12 @@ TEST_F(Keys, AreCreatedWithTheirLimits) {
   EXPECT_EQ(key.expires_at->time_since_epoch().count(), kStartTimeMs + 1'000'000);
   EXPECT_EQ(key.created_by, "wang");
   EXPECT_FALSE(key.revoked);
-  EXPECT_THAT(audit({.action = "key.create"}).at(0).after, Not(HasSubstr("hash-of")));
+  EXPECT_THAT(audit_records({.action = "key.create"}).at(0).after_json, Not(HasSubstr("hash-of")));
   EXPECT_THAT(run(create("ck_1")), IsRejected(Code::already_exists));
 }
 
 TEST_F(Keys, CanBeUnlimited) {
-  auto command = commands.make();
+  auto command = commands.make_command();
   command.mutable_create_access_key()->set_id("ck_2");
   command.mutable_create_access_key()->add_applications("shop");
   run_ok(command);
@@ -293,17 +293,17 @@ TEST_F(Keys, DeleteTheOldestExpiredOnes) {
   for (const char* id : {"ck_4", "ck_1", "ck_2"})
     run_ok(revoke(id));
   const Timestamp year_ahead(std::chrono::milliseconds(kStartTimeMs) + std::chrono::hours(24 * 365));
-  const auto forgettable = [&] { return Queries(file).find_purge_candidates({.max_inactive_access_keys = 2}, year_ahead, 100).value().access_keys; };
+  const auto forgettable = [&] { return Queries(file).find_purge_candidates({.max_inactive_access_keys = 2}, year_ahead, 100).value().access_key_ids; };
   EXPECT_THAT(forgettable(), ElementsAre("ck_4")) << "the others expire by a clock that may be wrong";
   for (const std::uint64_t elapsed : {1u, 2'000'000u}) {
     run_ok(commands.publish(kAddress, std::to_string(elapsed), "text"));
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_purge_history()->set_elapsed_ms(elapsed);
     run_ok(command);
   }
   EXPECT_THAT(forgettable(), ElementsAre("ck_4", "ck_5", "ck_3"));
 
-  auto command = commands.make();
+  auto command = commands.make_command();
   for (const char* id : {"ck_4", "ck_9"})
     command.mutable_purge_history()->add_access_keys(id);
   run_ok(command);
@@ -312,9 +312,9 @@ TEST_F(Keys, DeleteTheOldestExpiredOnes) {
 
 class Tokens : public StateTest {
  protected:
-  explicit Tokens(Options options = {}) : StateTest(options) {}
+  explicit Tokens(StateOptions options = {}) : StateTest(options) {}
   log::Command revoke(const std::string& id, std::int64_t expires, const std::string& user = "li") {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_revoke_token()->set_token_id(id);
     command.mutable_revoke_token()->set_user(user);
     command.mutable_revoke_token()->set_expires_ms(expires);
@@ -338,9 +338,9 @@ TEST_F(Tokens, RemainRevokedUntilTheyExpire) {
 TEST_F(Tokens, RemainRevokedDespiteAClockThatIsAhead) {
   run_ok(revoke("t1", kStartTimeMs + 1'000'000));
   const Timestamp year_ahead(std::chrono::milliseconds(kStartTimeMs) + std::chrono::hours(24 * 365));
-  const auto forgettable = [&] { return Queries(file).find_purge_candidates({}, year_ahead, 100).value().tokens; };
+  const auto forgettable = [&] { return Queries(file).find_purge_candidates({}, year_ahead, 100).value().revoked_token_ids; };
   const auto elapsed = [&](std::chrono::hours hours) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     command.mutable_purge_history()->set_elapsed_ms(
         static_cast<std::uint64_t>(std::chrono::milliseconds(hours).count()));
     return command;
@@ -353,7 +353,7 @@ TEST_F(Tokens, RemainRevokedDespiteAClockThatIsAhead) {
   EXPECT_THAT(forgettable(), IsEmpty());
   run_ok(elapsed(std::chrono::hours(26)));
   EXPECT_THAT(forgettable(), ElementsAre("t1"));
-  auto purge = commands.make();
+  auto purge = commands.make_command();
   purge.mutable_purge_history()->add_tokens("t1");
   run_ok(purge);
   EXPECT_THAT(state->read_identity().value().revoked_tokens, SizeIs(1));
@@ -365,7 +365,7 @@ TEST_F(Tokens, AreDeletedWithTheirUserAndEpoch) {
     run_ok(revoke(std::string("t1 of ") + user, kStartTimeMs + 1'000'000, user));
     run_ok(revoke(std::string("t2 of ") + user, kStartTimeMs + 1'000'000, user));
   }
-  auto command = commands.make();
+  auto command = commands.make_command();
   command.mutable_delete_user()->set_name("wu");
   run_ok(command);
   EXPECT_THAT(state->read_identity().value().revoked_tokens, SizeIs(2));
@@ -392,7 +392,7 @@ TEST_F(LimitedTokens, AllEndWhenOneUserHasRevokedTooMany) {
   const IdentityData identity = state->read_identity().value();
   EXPECT_THAT(identity.revoked_tokens, IsEmpty());
   EXPECT_EQ(identity.users.at(1).token_epoch, revision());
-  EXPECT_EQ(audit({.action = "token.revoke"}).at(0).after, R"({"token_id":"t4","all_tokens":"ended"})");
+  EXPECT_EQ(audit_records({.action = "token.revoke"}).at(0).after_json, R"({"token_id":"t4","all_tokens":"ended"})");
 }
 
 TEST_F(LimitedTokens, DoNotCountAfterTheirExpiry) {
@@ -407,7 +407,7 @@ TEST_F(LimitedTokens, DoNotCountAfterTheirExpiry) {
 class Audit : public StateTest {};
 
 TEST_F(Audit, RecordsAttemptsWithoutARevision) {
-  auto command = commands.make();
+  auto command = commands.make_command();
   for (const char* outcome : {"done", "unauthenticated"}) {
     auto& item = *command.mutable_record_audit()->add_records();
     item.set_time_ms(kStartTimeMs + 5);
@@ -421,15 +421,15 @@ TEST_F(Audit, RecordsAttemptsWithoutARevision) {
   }
   command.mutable_record_audit()->mutable_records(1)->set_count(7);
   const auto was = revision();
-  const auto before = audit().size();
+  const auto before = audit_records().size();
   apply(command);
   EXPECT_FALSE(commit().identity_changed);
   EXPECT_EQ(revision(), was);
-  const auto records = audit();
+  const auto records = audit_records();
   ASSERT_EQ(records.size(), before + 2);
   EXPECT_EQ(records[0].outcome, "unauthenticated");
-  EXPECT_EQ(records[0].count, 7u);
-  EXPECT_EQ(records[1].count, 1u);
+  EXPECT_EQ(records[0].attempt_count, 7u);
+  EXPECT_EQ(records[1].attempt_count, 1u);
   EXPECT_EQ(records[0].actor, "li");
   EXPECT_EQ(records[0].client_ip, "10.1.1.1");
   EXPECT_EQ(records[0].request_id, "login-1");
@@ -439,7 +439,7 @@ TEST_F(Audit, RecordsAttemptsWithoutARevision) {
 }
 
 TEST_F(Audit, StoresOnlyWhatTheArchiveAccepts) {
-  auto command = commands.make();
+  auto command = commands.make_command();
   auto& item = *command.mutable_record_audit()->add_records();
   const std::string endless(8000, 'x');
   item.set_actor(endless);
@@ -451,16 +451,16 @@ TEST_F(Audit, StoresOnlyWhatTheArchiveAccepts) {
   item.set_count(~std::uint64_t{0});
   apply(command);
   commit();
-  const AuditRecord stored = audit().front();
+  const AuditRecord stored = audit_records().front();
   EXPECT_LT(stored.actor.size() + stored.action.size() + stored.outcome.size() + stored.target.size(), 2500u);
   EXPECT_EQ(stored.message, R"(\xFF)");
   EXPECT_EQ(stored.time, Timestamp{});
-  EXPECT_EQ(stored.count, std::uint64_t{1} << 32);
+  EXPECT_EQ(stored.attempt_count, std::uint64_t{1} << 32);
 }
 
 TEST_F(Audit, KnowsWhereUsersHaveLoggedIn) {
   const auto login = [&](const char* actor, const char* address, const char* outcome) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& item = *command.mutable_record_audit()->add_records();
     item.set_actor(actor);
     item.set_client_ip(address);
@@ -484,14 +484,14 @@ TEST_F(Audit, KnowsWhereUsersHaveLoggedIn) {
 }
 
 TEST_F(Audit, RecordsWhoUnlockedAUser) {
-  auto command = commands.make();
+  auto command = commands.make_command();
   command.mutable_record_audit()->set_unlocked_user("admin");
   apply(command);
   EXPECT_THAT(commit().unlocked_users, ElementsAre("admin"));
-  EXPECT_EQ(audit().at(0).action, "user.unlock");
-  EXPECT_EQ(audit().at(0).target, "admin");
-  EXPECT_EQ(audit().at(0).outcome, "done");
-  auto unlock = commands.make();
+  EXPECT_EQ(audit_records().at(0).action, "user.unlock");
+  EXPECT_EQ(audit_records().at(0).target, "admin");
+  EXPECT_EQ(audit_records().at(0).outcome, "done");
+  auto unlock = commands.make_command();
   unlock.mutable_record_audit()->set_unlocked_user("nobody");
   EXPECT_THAT(run(unlock), IsRejected(Code::not_found));
 }

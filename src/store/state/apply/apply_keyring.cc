@@ -7,44 +7,44 @@
 
 namespace cc::state {
 
-void put_keyring(ApplyContext& context, const std::string& wrapped) {
+void put_keyring(ApplyContext& context, const std::string& wrapped_keyring) {
   // A stolen encryption key would open a copy of the previous keyring in a free page.
   context.db.execute_script("PRAGMA secure_delete = ON; DELETE FROM keyring; PRAGMA secure_delete = FAST");
-  context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.cursor.keyring_generation, Blob{wrapped});
-  context.cursor.key_ids = keyring_key_ids(wrapped);
-  context.cursor.changes.keyring_changed = true;
+  context.db.execute("INSERT INTO keyring VALUES (?, ?)", ++context.apply_state.keyring_generation, Blob{wrapped_keyring});
+  context.apply_state.keyring_key_ids = keyring_key_ids(wrapped_keyring);
+  context.apply_state.pending_changes.keyring_changed = true;
 }
 
 Result<> check_encryption_key_active(ApplyContext& context) {
   const std::string& id = context.command.encryption_key_id();
-  if (id.empty() || has_key_id(context.cursor.key_ids, id)) return {};
-  context.outdated = true;  // the same request can be made again
+  if (id.empty() || has_key_id(context.apply_state.keyring_key_ids, id)) return {};
+  context.is_outdated = true;  // the same request can be made again
   return fail(errors::KeyRetiredMeanwhile{});
 }
 
 void record_encryption_key_use(ApplyContext& context) {
   const log::Command& command = context.command;
-  if (command.encryption_key_id().empty() || command.has_put_keyring() || context.cursor.key_ids.ends_with(command.encryption_key_id()))
+  if (command.encryption_key_id().empty() || command.has_put_keyring() || context.apply_state.keyring_key_ids.ends_with(command.encryption_key_id()))
     return;
-  context.db.execute("UPDATE keyring SET number = ?", ++context.cursor.keyring_generation);
+  context.db.execute("UPDATE keyring SET number = ?", ++context.apply_state.keyring_generation);
 }
 
-Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view bytes) {
-  if (context.cursor.keyring_generation == 0 || bytes.empty() || is_encrypted(bytes)) return {};
-  context.outdated = true;
+Result<> check_credential_is_encrypted(ApplyContext& context, std::string_view credential) {
+  if (context.apply_state.keyring_generation == 0 || credential.empty() || is_encrypted(credential)) return {};
+  context.is_outdated = true;
   return fail(errors::CredentialNotEncrypted{});
 }
 
-Result<> check_encryption(ApplyContext& context, const std::string& address, std::string_view content, bool expect_encrypted) {
-  if (context.cursor.keyring_generation == 0 || is_encrypted(content) == expect_encrypted) return {};
+Result<> check_content_encryption(ApplyContext& context, const std::string& address, std::string_view content, bool expect_encrypted) {
+  if (context.apply_state.keyring_generation == 0 || is_encrypted(content) == expect_encrypted) return {};
   if (expect_encrypted) return context.reject_as_outdated(errors::ConfigBecameSecret{.key = address});
   return context.reject_as_outdated(errors::ConfigBecamePlain{.key = address});
 }
 
 Result<> apply(ApplyContext& context, const log::PutKeyring& op) {
-  context.set_action(find_audit_action(op.action()).value_or(AuditAction::encryption_begin), "");
-  if (op.expected_generation() != context.cursor.keyring_generation) {
-    context.outdated = context.action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
+  context.set_audit_action(find_audit_action(op.action()).value_or(AuditAction::encryption_begin), "");
+  if (op.expected_generation() != context.apply_state.keyring_generation) {
+    context.is_outdated = context.audit_action() != AuditAction::encryption_rotate;  // the leader tries again, without a record
     return fail(errors::KeyringChangedMeanwhile{});
   }
   put_keyring(context, op.wrapped_keyring());
@@ -63,7 +63,7 @@ Result<> apply(ApplyContext& context, const log::Reencrypt& op) {
                             .bytes = item.content()},
                            item.old_sha256());
   }
-  context.cursor.latest_releases = {};  // it has checksums of the replaced bytes
+  context.apply_state.latest_releases = {};  // it has checksums of the replaced bytes
   return {};
 }
 

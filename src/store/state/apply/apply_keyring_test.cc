@@ -10,7 +10,7 @@ class Rotation : public StateTest {
  protected:
   // `ids`: four letters for each key.
   log::Command keyring_with(const std::string& ids, std::uint64_t after) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_keyring()->set_wrapped_keyring(std::string(kKeyringMagic) + static_cast<char>(ids.size() / 4) + ids);
     command.mutable_put_keyring()->set_expected_generation(after);
     return command;
@@ -37,7 +37,7 @@ TEST_F(Rotation, RefusesACommandThatMayHaveUsedARetiredKey) {
 
 TEST_F(Rotation, RefusesAHashOfAPasswordThatIsNotEncrypted) {
   run_ok(keyring_with("new_", 0));
-  log::Command command = commands.make();
+  log::Command command = commands.make_command();
   command.mutable_set_password()->set_name("admin");
   command.mutable_set_password()->set_password_hash("$argon2id$in-clear");
   EXPECT_THAT(run(command), IsRejected(Code::unavailable));

@@ -18,7 +18,7 @@ namespace cc::state {
 namespace {
 
 std::optional<std::string> find_mapping_target(Database& database, const std::string& kind, const std::string& name) {
-  Rows rows = database.query("SELECT target FROM name_mapping WHERE kind = ? AND name = ?", kind, name);
+  RowCursor rows = database.query("SELECT target FROM name_mapping WHERE kind = ? AND name = ?", kind, name);
   return rows.next() ? std::optional(rows.get_string(0)) : std::nullopt;
 }
 
@@ -28,7 +28,7 @@ std::string describe_mapping(const std::optional<std::string>& target) {
 
 void record_mapping_change(ApplyContext& context, const std::string& kind, const std::string& name,
                          const std::string& old_target) {
-  context.db.execute("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.revision(),
+  context.db.execute("INSERT INTO mapping_change VALUES (NULL, ?, ?, ?, ?, ?)", context.ensure_revision(),
                  to_unix_ms(context.now()), kind, name, old_target);
   context.db.execute("DELETE FROM mapping_change WHERE id <= (SELECT max(id) FROM mapping_change) - ?", kMaxMappings);
 }
@@ -38,7 +38,7 @@ bool resolves_to_published_config(Database& database, MappingKind kind, const st
                       const std::string& application) {
   if (kind == MappingKind::consul_datacenter) return false;  // all data centers have the same keys
   if (kind == MappingKind::nacos_namespace && target != environment) return false;
-  if (kind == MappingKind::spring_label && is_default_branch(target) &&
+  if (kind == MappingKind::spring_label && is_default_git_branch(target) &&
       resolves_to_published_config(database, kind, "default", environment, application))
     return true;
   if (kind == MappingKind::nacos_group && target != application) return false;
@@ -76,9 +76,9 @@ class GroupPartChange {
     };
     const std::string first = fmt::format("{}/{}/default/{}", environment, application, part_.prefix());
     const std::string last = first + "\U0010FFFF";
-    for (Rows rows = database_.query("SELECT key FROM config WHERE key BETWEEN ? AND ? AND NOT deleted", first, last);
+    for (RowCursor rows = database_.query("SELECT key FROM config WHERE key BETWEEN ? AND ? AND NOT deleted", first, last);
          rows.next();) {
-      if (is_moved(split_address(rows.get_view(0)).name)) return true;
+      if (is_moved(split_config_address(rows.get_string_view(0)).name)) return true;
     }
     return std::ranges::any_of(renamed_, [&](const Mapping& mapping) {
       return is_moved(mapping.name) && resolves_to_published_config(database_, mapping.kind, mapping.target, environment, application);
@@ -97,7 +97,7 @@ class GroupPartChange {
 Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping& changed, const std::string& before) {
   const std::string& after = changed.target.empty() ? changed.name : changed.target;
   if (before == after) return {};
-  const auto part = parse_group_pattern(changed.kind, changed.name);
+  const auto part = parse_nacos_group_pattern(changed.kind, changed.name);
   std::optional<GroupPartChange> part_change;
   const auto affects = [&](const std::string& environment, const std::string& application) {
     if (part && !part_change) part_change.emplace(context.db, changed, *part);
@@ -105,7 +105,7 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping
     return resolves_to_published_config(context.db, changed.kind, before, environment, application) ||
            resolves_to_published_config(context.db, changed.kind, after, environment, application);
   };
-  Rows rows = context.db.query("SELECT DISTINCT environment, application FROM cluster ORDER BY 1, 2");
+  RowCursor rows = context.db.query("SELECT DISTINCT environment, application FROM cluster ORDER BY 1, 2");
   while (rows.next()) {
     const std::string environment = rows.get_string(0), application = rows.get_string(1);
     auto allowed = check_change_allowed(context, ConfigAddress{environment, application, {}, {}});
@@ -113,7 +113,7 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping
     // A change request cannot contain a mapping, so the usual advice does not apply.
     return fail(errors::MappingNeedsEmergency{.environment = describe_rules_scope(
                                                   get_change_rules(context, ConfigAddress{environment, application, {}, {}}))},
-                allowed.error().details);
+                allowed.error().details_json);
   }
   return {};
 }
@@ -122,8 +122,8 @@ Result<> check_mapping_change_allowed(const ApplyContext& context, const Mapping
 
 NameMappings load_mappings(Database& database) {
   std::vector<Mapping> mappings;
-  for (Rows rows = database.query("SELECT kind, name, target FROM name_mapping"); rows.next();) {
-    if (const auto kind = parse_mapping_kind(rows.get_view(0)))
+  for (RowCursor rows = database.query("SELECT kind, name, target FROM name_mapping"); rows.next();) {
+    if (const auto kind = parse_mapping_kind(rows.get_string_view(0)))
       mappings.push_back({.kind = *kind, .name = rows.get_string(1), .target = rows.get_string(2)});
   }
   return NameMappings(mappings);
@@ -131,17 +131,17 @@ NameMappings load_mappings(Database& database) {
 
 void store_mapping(ApplyContext& context, const log::PutMapping& op) {
   context.db.execute("INSERT OR REPLACE INTO name_mapping VALUES (?, ?, ?, ?)", op.kind(), op.name(), op.target(),
-                 context.revision());
-  context.cursor.changes.mappings_changed = true;
+                 context.ensure_revision());
+  context.apply_state.pending_changes.mappings_changed = true;
 }
 
 Result<> apply(ApplyContext& context, const log::PutMapping& op) {
-  context.set_action(AuditAction::mapping_put, fmt::format("{}/{}", op.kind(), op.name()));
+  context.set_audit_action(AuditAction::mapping_put, fmt::format("{}/{}", op.kind(), op.name()));
   TRY(const MappingKind kind, parse_mapping_kind(op.kind()));
   if (kind == MappingKind::nacos_namespace) TRYV(require_environment(context, op.target()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (before == op.target()) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   if (!before && context.db.query_uint("SELECT count(*) FROM name_mapping") >= kMaxMappings)
@@ -155,14 +155,14 @@ Result<> apply(ApplyContext& context, const log::PutMapping& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteMapping& op) {
-  context.set_action(AuditAction::mapping_delete, fmt::format("{}/{}", op.kind(), op.name()));
+  context.set_audit_action(AuditAction::mapping_delete, fmt::format("{}/{}", op.kind(), op.name()));
   TRY(const MappingKind kind, parse_mapping_kind(op.kind()));
   const auto before = find_mapping_target(context.db, op.kind(), op.name());
   if (!before) return fail(errors::MappingNotFound{.kind = op.kind(), .name = op.name()});
   TRYV(check_mapping_change_allowed(context, {kind, op.name(), ""}, *before));
   context.db.execute("DELETE FROM name_mapping WHERE kind = ? AND name = ?", op.kind(), op.name());
   record_mapping_change(context, op.kind(), op.name(), *before);
-  context.cursor.changes.mappings_changed = true;
+  context.apply_state.pending_changes.mappings_changed = true;
   context.audit_change(describe_mapping(before), "");
   return {};
 }

@@ -22,7 +22,7 @@ std::string describe_keys(const std::string& patterns) {
 // Describes the draft with the config from which it was promoted.
 std::string describe_promoted(const ApplyContext& context, const PlannedDraft& planned,
                               const log::PromoteConfigs::Item& item) {
-  std::string text = describe_new_draft(context, planned);
+  std::string text = new_draft_to_audit_json(context, planned);
   text.pop_back();
   return text + fmt::format(R"(,"from":{},"from_version":{}}})",
                             boost::json::serialize(boost::json::string(item.source_environment())), item.source_release());
@@ -31,24 +31,24 @@ std::string describe_promoted(const ApplyContext& context, const PlannedDraft& p
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::PutEnvironmentKeys& op) {
-  context.set_action(AuditAction::environment_keys_update, op.application().empty() ? "*" : op.application());
+  context.set_audit_action(AuditAction::environment_keys_update, op.application().empty() ? "*" : op.application());
   if (!op.application().empty() &&
       !context.db.query("SELECT 1 FROM application WHERE name = ?", op.application()).next())
     return fail(errors::UnknownApplication{.name = op.application()});
   std::optional<std::string> before;
-  if (Rows rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
+  if (RowCursor rows = context.db.query("SELECT patterns FROM environment_keys WHERE application = ?", op.application());
       rows.next())
     before = rows.get_string(0);
   const std::string after = fmt::format("{}", fmt::join(op.patterns(), "\n"));
   if (op.reset() ? !before : before == after) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   if (op.reset()) {
     context.db.execute("DELETE FROM environment_keys WHERE application = ?", op.application());
   } else {
     context.db.execute("INSERT OR REPLACE INTO environment_keys VALUES (?, ?, ?)", op.application(), after,
-                   context.revision());
+                   context.ensure_revision());
   }
   context.audit_change(before ? describe_keys(*before) : "", op.reset() ? "" : describe_keys(after));
   return {};
@@ -60,14 +60,14 @@ Result<> apply(ApplyContext& context, const log::PromoteConfigs& op) {
   std::set<std::string> addresses;
   for (const auto& item : op.configs()) {
     const std::string address = to_config_address(item.draft().address()).to_string();
-    context.set_action(kAction, address);
+    context.set_audit_action(kAction, address);
     if (!addresses.insert(address).second) return fail(errors::ConfigGivenTwice{.key = address});
     TRY(PlannedDraft planned, plan_draft(context, item.draft(), item.secret()));
     plans.push_back(std::move(planned));
   }
   for (std::size_t i = 0; i < plans.size(); ++i) {
     store_draft(context, plans[i]);
-    context.audit_change(kAction, plans[i].draft.address, describe_old_draft(context, plans[i]),
+    context.audit_change(kAction, plans[i].draft.address, old_draft_to_audit_json(context, plans[i]),
                          describe_promoted(context, plans[i], op.configs(static_cast<int>(i))));
   }
   return {};

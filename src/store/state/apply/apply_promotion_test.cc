@@ -11,7 +11,7 @@ using testing::SizeIs;
 class PromotedDrafts : public StateTest {
  protected:
   log::Command promote(const std::vector<std::string>& keys, const std::string& content = "a: 1\n") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& op = *command.mutable_promote_configs();
     for (const std::string& address : keys) {
       auto& item = *op.add_configs();
@@ -22,7 +22,7 @@ class PromotedDrafts : public StateTest {
     return command;
   }
   log::Command put_environment_keys(const std::string& application, const std::vector<std::string>& patterns) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_environment_keys()->set_application(application);
     for (const std::string& pattern : patterns)
       command.mutable_put_environment_keys()->add_patterns(pattern);
@@ -37,10 +37,10 @@ TEST_F(PromotedDrafts, AreSavedInOneRevisionWithTheirSource) {
   ASSERT_EQ(outcome.published_size(), 2);
   EXPECT_EQ(queries.get_draft(make_address(kAddress)).value().content, "a: 1\n");
   EXPECT_EQ(queries.get_draft(make_address(kOtherAddress)).value().revision, before + 1);
-  const auto records = audit({.action = "draft.promote"});
+  const auto records = audit_records({.action = "draft.promote"});
   ASSERT_THAT(records, SizeIs(2));
   EXPECT_EQ(records[1].target, kAddress);
-  EXPECT_THAT(records[1].after, HasSubstr(R"("from":"staging/shop/default/application.yaml","from_version":7)"));
+  EXPECT_THAT(records[1].after_json, HasSubstr(R"("from":"staging/shop/default/application.yaml","from_version":7)"));
 }
 
 TEST_F(PromotedDrafts, AreSavedCompletelyOrNotAtAll) {
@@ -73,11 +73,11 @@ TEST_F(PromotedDrafts, MakeTheirConfigSecretIfTheSourceIsSecret) {
   command.mutable_promote_configs()->mutable_configs(0)->set_secret(true);
   run_ok(command);
   EXPECT_TRUE(queries.get_draft(make_address(kAddress)).value().secret);
-  EXPECT_THAT(audit({.action = "draft.promote"}).front().after, Not(HasSubstr("md5")));
+  EXPECT_THAT(audit_records({.action = "draft.promote"}).front().after_json, Not(HasSubstr("md5")));
   run_ok(commands.save_draft(kAddress, "a: 2\n"));
   EXPECT_TRUE(queries.get_draft(make_address(kAddress)).value().secret) << "also after another user edits it";
   run_ok(commands.publish_draft(kAddress, "a: 2\n"));
-  EXPECT_TRUE(release(kAddress)->secret);
+  EXPECT_TRUE(find_release(kAddress)->secret);
 }
 
 TEST_F(PromotedDrafts, KeepEnvironmentSpecificKeysByApplication) {
@@ -97,12 +97,12 @@ TEST_F(PromotedDrafts, KeepEnvironmentSpecificKeysByApplication) {
   EXPECT_EQ(revision(), before) << "nothing has changed";
   run_ok(put_environment_keys("", {}));
   EXPECT_THAT(queries.list_environment_keys().value().front().patterns, IsEmpty());
-  log::Command reset = commands.make();
+  log::Command reset = commands.make_command();
   reset.mutable_put_environment_keys()->set_reset(true);
   run_ok(reset);
   EXPECT_THAT(queries.list_environment_keys().value(), SizeIs(1));
-  run_ok(commands.remove(kAddress));
-  log::Command gone = commands.make();
+  run_ok(commands.delete_config(kAddress));
+  log::Command gone = commands.make_command();
   gone.mutable_delete_application()->set_name("shop");
   run_ok(gone);
   EXPECT_THAT(queries.list_environment_keys().value(), IsEmpty());

@@ -32,11 +32,11 @@ void touch_member_subscriptions(ApplyContext& context, const std::string& team) 
       "UPDATE subscription SET revision = ?1 WHERE owner IN (SELECT name FROM team_member WHERE team = ?2 AND is_group "
       "= 0) OR EXISTS (SELECT 1 FROM user u CROSS JOIN team_member m WHERE u.name = subscription.owner AND m.team = ?2 "
       "AND m.is_group = 1 AND instr(char(10) || u.group_names || char(10), char(10) || m.name || char(10)) > 0)",
-      context.revision(), team);
+      context.ensure_revision(), team);
 }
 
 std::string describe_team_member(bool is_group, const TeamMember& member) {
-  return to_json_string({{is_group ? "group" : "user", member.name}, {"admin", member.admin}});
+  return to_json_string({{is_group ? "group" : "user", member.name}, {"admin", member.is_admin}});
 }
 
 Result<> check_new_team_member(ApplyContext& context, const Team& team, const log::ChangeTeamMember& op,
@@ -66,22 +66,22 @@ Result<> require_team(ApplyContext& context, const std::string& name) {
 }
 
 void touch_team(ApplyContext& context, const std::string& name) {
-  context.db.execute("UPDATE team SET revision = ? WHERE name = ?", context.revision(), name);
-  context.cursor.changes.identity_changed = true;
+  context.db.execute("UPDATE team SET revision = ? WHERE name = ?", context.ensure_revision(), name);
+  context.apply_state.pending_changes.identity_changed = true;
 }
 
 Result<> apply(ApplyContext& context, const log::PutTeam& op) {
   const std::optional<Team> before = find_team(context.db, op.name());
-  context.set_action(before && !op.create_only() ? AuditAction::team_update : AuditAction::team_create, op.name());
+  context.set_audit_action(before && !op.create_only() ? AuditAction::team_update : AuditAction::team_create, op.name());
   if (before && op.create_only()) return fail(errors::TeamExists{.name = op.name()});
   if (before && (!op.has_description() || op.description() == before->description)) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
-  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.revision(),
+  context.db.execute("REPLACE INTO team VALUES (?, ?, ?, ?)", op.name(), op.description(), context.ensure_revision(),
                  to_unix_ms(before ? before->created_at : context.now()));
   context.outcome.set_created(!before);
-  context.cursor.changes.identity_changed = true;
+  context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(before ? to_json_string({{"description", before->description}}) : "",
                        to_json_string({{"description", op.description()}}));
   return {};
@@ -89,11 +89,11 @@ Result<> apply(ApplyContext& context, const log::PutTeam& op) {
 
 Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
   const std::string& name = op.name();
-  context.set_action(AuditAction::team_delete, name);
+  context.set_audit_action(AuditAction::team_delete, name);
   TRY(const Team before, get_team(context, name));
-  if (Rows rows = context.db.query("SELECT name FROM application WHERE team = ? ORDER BY name", name); rows.next())
+  if (RowCursor rows = context.db.query("SELECT name FROM application WHERE team = ? ORDER BY name", name); rows.next())
     return fail(errors::TeamHasApplications{.name = name, .application = rows.get_string(0)});
-  for (Rows rows = context.db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name");
+  for (RowCursor rows = context.db.query("SELECT name FROM application WHERE config_teams <> '' ORDER BY name");
        rows.next();) {
     const Application shared = find_application(context.db, rows.get_string(0)).value_or(Application{});
     for (const auto& [config, team] : shared.config_teams) {
@@ -103,28 +103,28 @@ Result<> apply(ApplyContext& context, const log::DeleteTeam& op) {
   touch_member_subscriptions(context, name);
   // Grants for its applications would apply to a new team with the same name.
   context.db.execute("UPDATE user SET revision = ? WHERE name IN (SELECT user FROM role_grant WHERE team = ?)",
-                 context.revision(), name);
+                 context.ensure_revision(), name);
   context.db.execute("UPDATE team SET revision = ? WHERE name IN (SELECT holder FROM team_grant WHERE team = ?)",
-                 context.revision(), name);
+                 context.ensure_revision(), name);
   int grants = context.db.execute("DELETE FROM role_grant WHERE team = ?", name);
   grants += context.db.execute("DELETE FROM team_grant WHERE holder = ?1 OR team = ?1", name);
   context.db.execute("DELETE FROM team_member WHERE team = ?", name);
   context.db.execute("DELETE FROM team_rule WHERE team = ?", name);
   context.db.execute("DELETE FROM team WHERE name = ?", name);
-  context.cursor.changes.identity_changed = true;
+  context.apply_state.pending_changes.identity_changed = true;
   context.audit_change(to_json_string({{"description", before.description}}),
                        grants == 0 ? "" : to_json_string({{"removed_grants", grants}}));
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
-  context.set_action(op.remove() ? AuditAction::team_remove_member : AuditAction::team_add_member, op.team());
+  context.set_audit_action(op.remove() ? AuditAction::team_remove_member : AuditAction::team_add_member, op.team());
   TRY(const Team team, get_team(context, op.team()));
   Team changed = team;
   std::vector<TeamMember>& members = op.group() ? changed.groups : changed.members;
   const auto it = std::ranges::find(members, op.name(), &TeamMember::name);
   const std::optional<TeamMember> before = it == members.end() ? std::nullopt : std::optional(*it);
-  const TeamMember after{.name = op.name(), .admin = op.admin()};
+  const TeamMember after{.name = op.name(), .is_admin = op.admin()};
   if (op.remove()) {
     if (!before) return fail(errors::TeamMemberNotFound{.team = team.name, .name = op.name()});
     members.erase(it);
@@ -135,10 +135,10 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
   } else {
     TRYV(check_new_team_member(context, team, op, before.has_value()));
     if (before == after) {
-      context.audit_unchanged();
+      context.audit_no_op();
       return {};
     }
-    if (before && before->admin) {
+    if (before && before->is_admin) {
       *it = after;
       report_team_dependents(context, team, changed);
     }
@@ -152,7 +152,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamMember& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
-  context.set_action(op.revoke() ? AuditAction::team_revoke : AuditAction::team_grant, op.team());
+  context.set_audit_action(op.revoke() ? AuditAction::team_revoke : AuditAction::team_grant, op.team());
   TRY(const Team team, get_team(context, op.team()));
   TRY(const Role role, parse_role(op.role()));
   const Grant grant{.role = role, .scope = scope_from_proto(op.scope())};
@@ -168,9 +168,9 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
         "DELETE FROM team_grant WHERE holder = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
         team.name, op.role(), scope.environment, scope.application, scope.team);
   } else {
-    TRYV(require_scope(context, scope));
+    TRYV(require_scope_exists(context, scope));
     if (exists) {
-      context.audit_unchanged();
+      context.audit_no_op();
       return {};
     }
     if (team.grants.size() >= kMaxGrantsPerTeam)
@@ -180,7 +180,7 @@ Result<> apply(ApplyContext& context, const log::ChangeTeamGrant& op) {
   }
   if (role_allows(role, Permission::manage_applications)) touch_member_subscriptions(context, team.name);
   touch_team(context, team.name);
-  context.audit_change(op.revoke() ? describe_grant(grant) : "", op.revoke() ? "" : describe_grant(grant));
+  context.audit_change(op.revoke() ? grant_to_audit_json(grant) : "", op.revoke() ? "" : grant_to_audit_json(grant));
   return {};
 }
 

@@ -12,13 +12,13 @@ class ApplyTeams : public StateTest {
   ApplyTeams() {
     run_ok(commands.put_team("sales"));
     run_ok(commands.put_user("li"));
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_application()->set_name("shop");
     command.mutable_put_application()->set_team("sales");
     run_ok(command);
   }
   log::Command add_administrator(const std::string& name, bool is_group) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::ChangeTeamMember& op = *command.mutable_change_team_member();
     op.set_team("sales");
     op.set_name(name);
@@ -27,7 +27,7 @@ class ApplyTeams : public StateTest {
     return command;
   }
   log::Command grant_viewer(const std::string& environment) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::ChangeTeamGrant& op = *command.mutable_change_team_grant();
     op.set_team("sales");
     op.set_role("viewer");
@@ -42,7 +42,7 @@ class ApplyTeams : public StateTest {
     return command;
   }
   void create_pipeline_key() {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor("li");
     command.mutable_create_access_key()->set_id("ck_ci");
     command.mutable_create_access_key()->add_applications("shop");
@@ -126,18 +126,18 @@ TEST_F(ApplyTeams, RefuseAMemberAfterARoleThatWasNotChecked) {
   log::Command checked = add_administrator("li", false);
   checked.mutable_change_team_member()->add_checked_grants()->set_role("viewer");
   run_ok(checked);
-  EXPECT_THAT(sales().members, ElementsAre(TeamMember{.name = "li", .admin = true}));
+  EXPECT_THAT(sales().members, ElementsAre(TeamMember{.name = "li", .is_admin = true}));
 }
 
 TEST_F(ApplyTeams, LoseRolesAndRulesWithTheirEnvironment) {
   run_ok(grant_viewer("staging"));
-  log::Command rules = commands.make();
+  log::Command rules = commands.make_command();
   rules.mutable_put_team_rules()->set_team("sales");
   rules.mutable_put_team_rules()->mutable_rules()->set_name("staging");
   rules.mutable_put_team_rules()->mutable_rules()->set_approvals(2);
   run_ok(rules);
   EXPECT_EQ(sales().rules.at(0).approvals, 2u);
-  log::Command deletion = commands.make();
+  log::Command deletion = commands.make_command();
   deletion.mutable_delete_environment()->set_name("staging");
   run_ok(deletion);
   EXPECT_THAT(sales().grants, IsEmpty());

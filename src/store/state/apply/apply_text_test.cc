@@ -36,7 +36,7 @@ TEST_F(ApplyText, AcceptsOrRejectsAnyBytesInEachCommand) {
   const auto& kinds = *log::Command::descriptor()->FindOneofByName("operation");
   ASSERT_GT(kinds.field_count(), 10);
   for (int i = 0; i < kinds.field_count(); ++i) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_request_id(command.request_id() + kNoText);
     command.set_actor(kNoText);
     command.set_client_ip(kNoText);
@@ -51,7 +51,7 @@ TEST_F(ApplyText, AcceptsOrRejectsAnyBytesInEachCommand) {
 }
 
 TEST_F(ApplyText, RepeatsAResultWithAnyBytes) {
-  log::Command command = commands.make();
+  log::Command command = commands.make_command();
   command.mutable_delete_user()->set_name(kNoText);
   const log::Outcome first = run(command);
   EXPECT_THAT(first, IsRejected(Code::not_found));

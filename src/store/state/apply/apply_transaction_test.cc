@@ -31,10 +31,10 @@ TEST_F(ApplyTransaction, PublishesAndDeletesInOneRevision) {
   remove_in(*command.mutable_publish_configs(), "none/never/was/there");
   const log::Outcome outcome = run_ok(command);
   EXPECT_EQ(outcome.published_size(), 2);
-  EXPECT_TRUE(release("dev/shop/default/a")->deleted);
-  EXPECT_EQ(release("dev/shop/default/a")->revision, release("dev/shop/default/c")->revision);
-  EXPECT_EQ(audit()[0].action, "config.delete");
-  EXPECT_EQ(audit()[1].action, "config.publish");
+  EXPECT_TRUE(find_release("dev/shop/default/a")->deleted);
+  EXPECT_EQ(find_release("dev/shop/default/a")->revision, find_release("dev/shop/default/c")->revision);
+  EXPECT_EQ(audit_records()[0].action, "config.delete");
+  EXPECT_EQ(audit_records()[1].action, "config.publish");
 }
 
 TEST_F(ApplyTransaction, RejectsChangesBasedOnAnOlderRead) {
@@ -42,11 +42,11 @@ TEST_F(ApplyTransaction, RejectsChangesBasedOnAnOlderRead) {
   run_ok(commands.publish("dev/shop/default/b", "2", "text"));
   EXPECT_THAT(run(after_reading("dev/shop/default/b", false, before)), IsRejected(Code::conflict));
   EXPECT_THAT(run(after_reading("dev/shop/", true, before)), IsRejected(Code::conflict));
-  EXPECT_EQ(release("dev/shop/default/c"), nullptr);
+  EXPECT_EQ(find_release("dev/shop/default/c"), nullptr);
   run_ok(after_reading("dev/shop/default/a", false, before));
   run_ok(after_reading("dev/shops/", true, before));
   run_ok(after_reading("dev/shop/", true, revision()));
-  run_ok(commands.remove("dev/shop/default/b"));
+  run_ok(commands.delete_config("dev/shop/default/b"));
   EXPECT_THAT(run(after_reading("dev/shop/default/b", false, revision() - 1)), IsRejected(Code::conflict));
 }
 
@@ -67,19 +67,19 @@ TEST_F(ApplyTransaction, RefusesAPipelineIfPeopleHaveActedSinceItsCheck) {
 
 TEST_F(ApplyTransaction, KeepsFlagsAndTheFirstRevisionUntilADeletion) {
   const std::string address = "dev/shop/default/a";
-  const Revision first = release(address)->revision;
+  const Revision first = find_release(address)->revision;
   log::Command command = commands.publish(address, "2", "text");
   command.mutable_publish_configs()->mutable_configs(0)->set_flags(~std::uint64_t{0});
   run_ok(command);
   run_ok(commands.publish(address, "3", "text"));
   run_ok(commands.roll_back(address, 1));
   reopen();
-  EXPECT_EQ(release(address)->flags, ~std::uint64_t{0});
-  EXPECT_EQ(release(address)->create_revision, first);
-  run_ok(commands.remove(address));
+  EXPECT_EQ(find_release(address)->consul_flags, ~std::uint64_t{0});
+  EXPECT_EQ(find_release(address)->create_revision, first);
+  run_ok(commands.delete_config(address));
   run_ok(commands.publish(address, "4", "text"));
-  EXPECT_EQ(release(address)->flags, 0u);
-  EXPECT_EQ(release(address)->create_revision, release(address)->revision);
+  EXPECT_EQ(find_release(address)->consul_flags, 0u);
+  EXPECT_EQ(find_release(address)->create_revision, find_release(address)->revision);
 }
 
 TEST_F(ApplyTransaction, TreatsOtherFlagsAsAChange) {

@@ -28,23 +28,23 @@ bool is_ordinary_change(AuditAction action) {
 
 }  // namespace
 
-std::string select_change_bucket(std::string_view owner, AuditAction action, std::string_view target,
-                            std::string_view before, std::string_view after) {
+std::string select_change_audit_bucket(std::string_view quota_owner, AuditAction action, std::string_view target,
+                            std::string_view before_json, std::string_view after_json) {
   // Quotes in the texts of users are escaped, so they cannot look like these members.
   constexpr std::string_view kSecret = R"("secret":true)", kEmergency = R"("emergency":true)";
-  if (!is_ordinary_change(action) || before.contains(kSecret) || after.contains(kSecret) ||
-      after.contains(kEmergency) || after.contains(kEncryptedValues))
+  if (!is_ordinary_change(action) || before_json.contains(kSecret) || after_json.contains(kSecret) ||
+      after_json.contains(kEmergency) || after_json.contains(kEncryptedValues))
     return std::string(kRetainedAuditBucket);
-  return fmt::format("{}{} in {}", kChangeBucketPrefix, owner, target.substr(0, target.find('/')));
+  return fmt::format("{}{} in {}", kChangeBucketPrefix, quota_owner, target.substr(0, target.find('/')));
 }
 
-std::string mark_encrypted_values(std::string after, std::string_view content) {
-  if (is_encrypted(content) || find_encrypted_value(content).empty()) return after;
-  return append_json_members(after, std::string(kEncryptedValues));
+std::string add_encrypted_values_flag(std::string after_json, std::string_view content) {
+  if (is_encrypted(content) || find_encrypted_value(content).empty()) return after_json;
+  return append_json_members(after_json, std::string(kEncryptedValues));
 }
 
-std::string select_attempt_bucket(std::string_view owner) {
-  return fmt::format("attempts of {}", owner);
+std::string select_attempt_audit_bucket(std::string_view quota_owner) {
+  return fmt::format("attempts of {}", quota_owner);
 }
 
 AuditQuotas::BucketGroup& AuditQuotas::bucket_group(std::string_view bucket) {
@@ -53,52 +53,52 @@ AuditQuotas::BucketGroup& AuditQuotas::bucket_group(std::string_view bucket) {
 }
 
 void AuditQuotas::load(Database& database) {
-  for (Rows rows = database.query("SELECT name, records, oldest FROM audit_share"); rows.next();) {
-    BucketGroup& group = bucket_group(rows.get_view(0));
-    group.buckets[rows.get_string(0)] = {.records = rows.get_uint(1), .oldest_id = rows.get_uint(2)};
-    group.records += rows.get_uint(1);
+  for (RowCursor rows = database.query("SELECT name, records, oldest FROM audit_share"); rows.next();) {
+    BucketGroup& group = bucket_group(rows.get_string_view(0));
+    group.buckets[rows.get_string(0)] = {.record_count = rows.get_uint(1), .oldest_id = rows.get_uint(2)};
+    group.record_count += rows.get_uint(1);
   }
 }
 
-void AuditQuotas::store(Database& database, const std::string& name, const Bucket& bucket) {
+void AuditQuotas::store_bucket(Database& database, const std::string& name, const Bucket& bucket) {
   database.defer_update("audit_share", "REPLACE INTO audit_share (records, oldest, name) VALUES (?, ?, ?)", name,
-                        {bucket.records, bucket.oldest_id});
+                        {bucket.record_count, bucket.oldest_id});
 }
 
-void AuditQuotas::add(Database& database, const std::string& bucket, std::uint64_t id) {
+void AuditQuotas::track_record(Database& database, const std::string& bucket, std::uint64_t audit_id) {
   BucketGroup& group = bucket_group(bucket);
   Bucket& usage = group.buckets[bucket];
-  if (usage.records++ == 0) usage.oldest_id = id;
-  ++group.records;
-  store(database, bucket, usage);
+  if (usage.record_count++ == 0) usage.oldest_id = audit_id;
+  ++group.record_count;
+  store_bucket(database, bucket, usage);
 }
 
-void AuditQuotas::subtract(Database& database, const std::string& bucket, std::uint64_t records) {
+void AuditQuotas::subtract_records(Database& database, const std::string& bucket, std::uint64_t record_count) {
   BucketGroup& group = bucket_group(bucket);
   Bucket& usage = group.buckets[bucket];
-  usage.records -= records;
-  group.records -= records;
-  if (usage.records != 0) return store(database, bucket, usage);
+  usage.record_count -= record_count;
+  group.record_count -= record_count;
+  if (usage.record_count != 0) return store_bucket(database, bucket, usage);
   group.buckets.erase(bucket);
   database.execute("DELETE FROM audit_share WHERE name = ?", bucket);
 }
 
 void AuditQuotas::enforce_limits(ApplyContext& context, std::uint64_t previous_audit_id) {
-  enforce_group_limit(context, changes_, context.options.max_audit_changes, previous_audit_id);
-  enforce_group_limit(context, attempts_, context.options.max_audit_attempts, previous_audit_id);
+  enforce_group_limit(context, changes_, context.options.max_change_audit_records, previous_audit_id);
+  enforce_group_limit(context, attempts_, context.options.max_attempt_audit_records, previous_audit_id);
 }
 
 void AuditQuotas::enforce_group_limit(ApplyContext& context, BucketGroup& group, std::uint64_t max_records, std::uint64_t previous_audit_id) {
-  if (group.records <= max_records) return;
+  if (group.record_count <= max_records) return;
   // In steps, because each removal has a lasting record.
   const std::uint64_t step = std::clamp<std::uint64_t>(max_records / 100, 1, 1000);
-  if (context.cursor.last_audit_id / step == previous_audit_id / step) return;
+  if (context.apply_state.last_audit_id / step == previous_audit_id / step) return;
   // After an outage of the archive the excess is large. One command must not take long for it.
-  std::uint64_t excess = std::min(group.records - max_records, context.cursor.last_audit_id - previous_audit_id + 10 * step);
+  std::uint64_t excess = std::min(group.record_count - max_records, context.apply_state.last_audit_id - previous_audit_id + 10 * step);
   while (excess > 0) {
     const auto [name, largest] =
-        *std::ranges::max_element(group.buckets, {}, [](const auto& entry) { return entry.second.records; });
-    const std::uint64_t deleted = delete_oldest(context, name, std::min(excess, largest.records / 16 + 1));
+        *std::ranges::max_element(group.buckets, {}, [](const auto& entry) { return entry.second.record_count; });
+    const std::uint64_t deleted = delete_oldest(context, name, std::min(excess, largest.record_count / 16 + 1));
     if (deleted == 0) return;
     excess -= deleted;
   }
@@ -109,10 +109,10 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
   Database& db = context.db;
   const bool is_change_bucket = bucket.starts_with(kChangeBucketPrefix);
   std::uint64_t& oldest = bucket_group(bucket).buckets[bucket].oldest_id;
-  const std::uint64_t max_id = std::min(context.cursor.archived.max_purgeable_audit_id(), context.cursor.last_audit_id);
+  const std::uint64_t max_id = std::min(context.apply_state.archive_progress.max_purgeable_audit_id(), context.apply_state.last_audit_id);
   std::vector<std::uint64_t> ids, gray_revisions;
   {
-    Rows rows = is_change_bucket ? db.query(
+    RowCursor rows = is_change_bucket ? db.query(
                                  "SELECT id, iif(action GLOB 'gray.*', revision, 0) FROM audit "
                                  "WHERE id BETWEEN ? AND ? AND share = ? ORDER BY id LIMIT ?",
                                  oldest, max_id, bucket, count)
@@ -128,9 +128,9 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
   for (const std::uint64_t id : ids)
     is_change_bucket ? db.execute("DELETE FROM audit WHERE id = ?", id) : db.execute("DELETE FROM attempt WHERE id = ?", id);
   for (const Revision revision : gray_revisions)
-    purge_gray_change(db, revision);
+    purge_gray_from_change_log(db, revision);
   oldest = ids.size() == count ? ids.back() + 1 : std::max(oldest, max_id + 1);
-  subtract(db, bucket, ids.size());
+  subtract_records(db, bucket, ids.size());
   if (ids.empty()) return 0;
   context.audit_attempt(
       {.time = context.now(),
@@ -139,22 +139,22 @@ std::uint64_t AuditQuotas::delete_oldest(ApplyContext& context, const std::strin
        .action = std::string(to_string(AuditAction::audit_remove)),
        .target = bucket,
        .outcome = "done",
-       .after = to_json_string({{"records", ids.size()}, {"first_id", ids.front()}, {"last_id", ids.back()}}),
+       .after_json = to_json_string({{"records", ids.size()}, {"first_id", ids.front()}, {"last_id", ids.back()}}),
        .node = context.command.proposer()},
       std::string(kRetainedAuditBucket));
   return ids.size();
 }
 
-void AuditQuotas::delete_up_to(Database& database, std::uint64_t id) {
+void AuditQuotas::delete_records_up_to(Database& database, std::uint64_t audit_id) {
   std::map<std::string, std::uint64_t> deleted;
-  const auto count = [&](Rows rows) {
+  const auto count = [&](RowCursor rows) {
     while (rows.next())
       ++deleted[rows.get_string(0)];
   };
-  count(database.query("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit) RETURNING share", id));
-  count(database.query("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt) RETURNING share", id));
-  for (const auto& [bucket, records] : deleted)
-    subtract(database, bucket, records);
+  count(database.query("DELETE FROM audit WHERE id <= ? AND id < (SELECT max(id) FROM audit) RETURNING share", audit_id));
+  count(database.query("DELETE FROM attempt WHERE id <= ? AND id < (SELECT max(id) FROM attempt) RETURNING share", audit_id));
+  for (const auto& [bucket, record_count] : deleted)
+    subtract_records(database, bucket, record_count);
 }
 
 }  // namespace cc::state

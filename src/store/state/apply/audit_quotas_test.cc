@@ -10,7 +10,7 @@ namespace {
 
 class FullAuditLog : public StateTest {
  protected:
-  FullAuditLog() : StateTest({.max_audit_changes = 10, .max_audit_attempts = 4}) {}
+  FullAuditLog() : StateTest({.max_change_audit_records = 10, .max_attempt_audit_records = 4}) {}
 
   // Each with another access key of the owner.
   void publish_as(const std::string& owner, const std::string& address, int times) {
@@ -22,7 +22,7 @@ class FullAuditLog : public StateTest {
     }
   }
   log::Command sent_records(int count, const std::string& actor, const char* action, const char* outcome) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     for (int i = 1; i <= count; ++i) {
       auto& item = *command.mutable_record_audit()->add_records();
       item.set_actor(actor);
@@ -34,14 +34,14 @@ class FullAuditLog : public StateTest {
     return command;
   }
   void set_archived_id(std::uint64_t id) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_purge_history()->set_archive_enabled(true);
     command.mutable_purge_history()->set_archived_audit(id);
     run_ok(command);
   }
   std::vector<std::string> targets(const AuditFilter& filter) {
     std::vector<std::string> found;
-    for (const AuditRecord& record : audit(filter))
+    for (const AuditRecord& record : audit_records(filter))
       found.push_back(record.target);
     return found;
   }
@@ -51,12 +51,12 @@ class FullAuditLog : public StateTest {
 
 TEST(AuditShare, IsLastingForAccessRulesEmergenciesAndSecrets) {
   using enum AuditAction;
-  EXPECT_EQ(select_change_bucket("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
+  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/shop/default/a", "", "{}"), "changes of li in dev");
   for (const AuditAction action : {grant_add, key_create, environment_update, schema_delete, change_request_approve})
-    EXPECT_EQ(select_change_bucket("li", action, "dev", "", "{}"), kRetainedAuditBucket) << to_string(action);
-  EXPECT_EQ(select_change_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"), kRetainedAuditBucket);
-  EXPECT_EQ(select_change_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kRetainedAuditBucket);
-  EXPECT_EQ(select_change_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kRetainedAuditBucket);
+    EXPECT_EQ(select_change_audit_bucket("li", action, "dev", "", "{}"), kRetainedAuditBucket) << to_string(action);
+  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"emergency":true})"), kRetainedAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_publish, "dev/a", "", R"({"secret":true})"), kRetainedAuditBucket);
+  EXPECT_EQ(select_change_audit_bucket("li", config_delete, "dev/a", R"({"secret":true})", ""), kRetainedAuditBucket);
 }
 
 TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {
@@ -67,7 +67,7 @@ TEST_F(FullAuditLog, KeepsChangesOfEncryptedValues) {
 }
 
 TEST_F(FullAuditLog, LosesOnlyOrdinaryChangesOfTheOwnerWhoFillsItInThatEnvironment) {
-  log::Command prod = commands.make();
+  log::Command prod = commands.make_command();
   prod.mutable_put_environment()->set_name("live");
   run_ok(prod);
   EXPECT_EQ(run_ok(commands.put_user("li")).retained_audit_records(), 1u);
@@ -78,19 +78,19 @@ TEST_F(FullAuditLog, LosesOnlyOrdinaryChangesOfTheOwnerWhoFillsItInThatEnvironme
   publish_as("li", "dev/shop/default/flood.txt", 15);
 
   EXPECT_THAT(targets({.action = "user.create"}), testing::Contains("li"));
-  EXPECT_THAT(audit({.target = "dev/shop/default/wang.txt"}), testing::SizeIs(1));
-  EXPECT_THAT(audit({.target = "live/shop/default/li.txt"}), testing::SizeIs(1));
-  EXPECT_THAT(audit({.target = "dev/shop/default/flood.txt"}), testing::SizeIs(testing::Le(8u)));
+  EXPECT_THAT(audit_records({.target = "dev/shop/default/wang.txt"}), testing::SizeIs(1));
+  EXPECT_THAT(audit_records({.target = "live/shop/default/li.txt"}), testing::SizeIs(1));
+  EXPECT_THAT(audit_records({.target = "dev/shop/default/flood.txt"}), testing::SizeIs(testing::Le(8u)));
   EXPECT_THAT(targets({.action = "audit.remove"}), testing::Each("changes of li in dev"));
-  EXPECT_EQ(queries.counts().value().audit_records, audit().size());
+  EXPECT_EQ(queries.count_rows().value().audit_records, audit_records().size());
 }
 
 TEST_F(FullAuditLog, HasARecordOfEachRemoval) {
   run_ok(sent_records(5, "li", "config.publish", "permission_denied"));
-  const auto records = audit();
+  const auto records = audit_records();
   EXPECT_EQ(records.at(0).action, "audit.remove");
   EXPECT_EQ(records.at(0).target, "attempts of li");
-  EXPECT_EQ(records.at(0).after, fmt::format(R"({{"records":1,"first_id":{0},"last_id":{0}}})", records.at(0).id - 5));
+  EXPECT_EQ(records.at(0).after_json, fmt::format(R"({{"records":1,"first_id":{0},"last_id":{0}}})", records.at(0).id - 5));
   EXPECT_THAT(targets({.actor = "li"}), testing::ElementsAre("5", "4", "3", "2"));
 }
 
@@ -100,28 +100,28 @@ TEST_F(FullAuditLog, KeepsAllRevealsAndLoginsAndTheRefusalsOfOthers) {
   run_ok(sent_records(1, "wang", "config.publish", "permission_denied"));
   run_ok(sent_records(30, "li", "config.publish", "permission_denied"));
   run_ok(sent_records(30, "anonymous", "authenticate", "unauthenticated"));
-  EXPECT_THAT(audit({.actor = "li", .outcome = "done"}), testing::SizeIs(40));
-  EXPECT_THAT(audit({.actor = "wang", .outcome = "permission_denied"}), testing::SizeIs(1));
-  EXPECT_EQ(audit({.outcome = "permission_denied"}).size() + audit({.actor = "anonymous"}).size(), 4u);
+  EXPECT_THAT(audit_records({.actor = "li", .outcome = "done"}), testing::SizeIs(40));
+  EXPECT_THAT(audit_records({.actor = "wang", .outcome = "permission_denied"}), testing::SizeIs(1));
+  EXPECT_EQ(audit_records({.outcome = "permission_denied"}).size() + audit_records({.actor = "anonymous"}).size(), 4u);
 }
 
 TEST_F(FullAuditLog, KeepsWhatTheArchiveLacks) {
   set_archived_id(0);
   run_ok(sent_records(8, "li", "config.publish", "permission_denied"));
-  EXPECT_THAT(audit({.actor = "li"}), testing::SizeIs(8));
-  set_archived_id(audit().at(6).id);
+  EXPECT_THAT(audit_records({.actor = "li"}), testing::SizeIs(8));
+  set_archived_id(audit_records().at(6).id);
   run_ok(sent_records(1, "wang", "login", "done"));
   EXPECT_THAT(targets({.actor = "li"}), testing::ElementsAre("8", "7", "6", "5", "4", "3"));
 }
 
 TEST_F(FullAuditLog, CountsWhatWasDeletedByAge) {
   run_ok(sent_records(4, "li", "config.publish", "permission_denied"));
-  log::Command purge = commands.make();
-  purge.mutable_purge_history()->set_max_audit_id(audit().at(1).id);
+  log::Command purge = commands.make_command();
+  purge.mutable_purge_history()->set_max_audit_id(audit_records().at(1).id);
   run_ok(purge);
   run_ok(sent_records(3, "li", "config.publish", "permission_denied"));
-  EXPECT_THAT(audit({.action = "audit.remove"}), testing::IsEmpty());
-  EXPECT_EQ(queries.counts().value().audit_records, audit().size());
+  EXPECT_THAT(audit_records({.action = "audit.remove"}), testing::IsEmpty());
+  EXPECT_EQ(queries.count_rows().value().audit_records, audit_records().size());
 }
 
 TEST_F(FullAuditLog, StoresEachRecordOfAJournalOnceWithItsNode) {
@@ -137,7 +137,7 @@ TEST_F(FullAuditLog, StoresEachRecordOfAJournalOnceWithItsNode) {
   send("a", "first", 3);
   send("a", "second", 1);
   std::vector<std::string> found;
-  for (const AuditRecord& record : audit({.actor = "li"}))
+  for (const AuditRecord& record : audit_records({.actor = "li"}))
     found.push_back(record.node + record.target);
   EXPECT_THAT(found, testing::ElementsAre("a1", "a3", "b1", "a2", "a1"));
 }

@@ -12,17 +12,17 @@
 
 namespace cc::state {
 
-// These two add to ApplyContext::change_log_entries. `id`: release.id.
-void add_release_to_change_log(ApplyContext& context, const Release& release, std::uint64_t id);
+// These two add to ApplyContext::change_log_entries. `release_id`: release.id.
+void add_release_to_change_log(ApplyContext& context, const Release& release, std::uint64_t release_id);
 void add_gray_to_change_log(ApplyContext& context, AuditAction action, const GrayRelease& gray, std::string_view comment);
 // At the end of a command.
 void write_change_log(ApplyContext& context);
 
 // After the release with this id and revision was deleted.
-void purge_release_change(Database& db, std::uint64_t id, Revision revision);
+void purge_release_from_change_log(Database& db, std::uint64_t release_id, Revision revision);
 // After audit records were deleted.
-void purge_gray_changes(Database& db);
+void purge_orphaned_gray_changes(Database& db);
 // The same for one revision, whose audit record was deleted before older ones.
-void purge_gray_change(Database& db, Revision revision);
+void purge_gray_from_change_log(Database& db, Revision revision);
 
 }  // namespace cc::state

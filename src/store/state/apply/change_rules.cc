@@ -17,7 +17,7 @@ namespace cc::state {
 namespace {
 
 std::unexpected<Error> frozen_error(const ChangeRules& rules, const ActiveFreeze& freeze) {
-  const std::string until = format_time(freeze.until);
+  const std::string until = format_timestamp(freeze.ends_at);
   ErrorValue end = until;
   if (!freeze.reason.empty()) end = errors::FreezeEndWithReason{.time = until, .reason = escape_unprintable(freeze.reason)};
   return fail(errors::EnvironmentFrozen{.environment = describe_rules_scope(rules), .until = end},
@@ -37,14 +37,14 @@ std::unexpected<Error> missing_approvals_error(const ApplyContext& context, cons
 
 }  // namespace
 
-const ChangeRules& ChangeRulesCache::get(Database& database, const ConfigAddress& address) {
+const ChangeRules& ChangeRulesCache::get_for_config(Database& database, const ConfigAddress& address) {
   auto known = applications_.find(address.application);
   if (known == applications_.end()) {
     const auto found = find_application(database, address.application);
     if (!found) return get_for_team(database, address.environment, "");
     known = applications_.emplace(address.application, *found).first;
   }
-  const ConfigTeams& owners = known->second.config_teams;
+  const TeamByConfigName& owners = known->second.config_teams;
   const ChangeRules& base_rules = get_for_team(database, address.environment, known->second.team);
   const std::string owner_team(find_governing_team(owners, address.name));
   if (base_rules.name.empty() || (address.name.empty() ? owners.empty() : owner_team.empty())) return base_rules;
@@ -57,9 +57,9 @@ const ChangeRules& ChangeRulesCache::get(Database& database, const ConfigAddress
     if ((!owner_team.empty() && team != owner_team) || !done.insert(team).second) continue;
     for (const TeamRules& added : load_team_rules(database, team)) {
       if (added.environment != address.environment) continue;
-      const bool had_steps = rules.team_has_steps;
+      const bool had_steps = rules.team_requires_steps;
       rules = merge_team_rules(static_cast<const Environment&>(rules), team, added);
-      rules.team_has_steps = rules.team_has_steps || had_steps;
+      rules.team_requires_steps = rules.team_requires_steps || had_steps;
     }
   }
   return shared_config_rules_.emplace(cache_key, std::move(rules)).first->second;
@@ -83,7 +83,7 @@ const ChangeRules& ChangeRulesCache::get_for_team(Database& database, const std:
 }
 
 const ChangeRules& get_change_rules(const ApplyContext& context, const ConfigAddress& address) {
-  return context.cursor.change_rules.get(context.db, address);
+  return context.apply_state.change_rules.get_for_config(context.db, address);
 }
 
 ErrorValue describe_rules_scope(const ChangeRules& rules) {
@@ -93,8 +93,8 @@ ErrorValue describe_rules_scope(const ChangeRules& rules) {
 
 std::uint32_t count_approvals(const ApplyContext& context, const std::string& address) {
   if (!context.review) return 0;
-  const auto found = context.review->approvers.find(address);
-  return found == context.review->approvers.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
+  const auto found = context.review->approvers_by_address.find(address);
+  return found == context.review->approvers_by_address.end() ? 0 : static_cast<std::uint32_t>(found->second.size());
 }
 
 Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& address, std::optional<Timestamp> time) {
@@ -109,7 +109,7 @@ Result<> check_change_allowed(const ApplyContext& context, const ConfigAddress& 
 
 std::vector<std::string> find_rules_weakened_by_transfer(const ApplyContext& context, const std::string& from_team,
                                                 const std::string& to_team) {
-  ChangeRulesCache& cache = context.cursor.change_rules;
+  ChangeRulesCache& cache = context.apply_state.change_rules;
   std::set<std::string> names;
   for (const Environment& entry : load_environments(context.db)) {
     const std::vector<std::string> weakened = find_weakened_rules(cache.get_for_team(context.db, entry.name, from_team),

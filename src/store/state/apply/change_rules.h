@@ -25,7 +25,7 @@ class Database;
 class ChangeRulesCache {
  public:
   // The references are valid as long as this object. A key without a name stands for all configs of its application.
-  const ChangeRules& get(Database& database, const ConfigAddress& address);
+  const ChangeRules& get_for_config(Database& database, const ConfigAddress& address);
   // For all applications of the team; "": for those without one.
   const ChangeRules& get_for_team(Database& database, const std::string& environment, const std::string& team);
 

@@ -19,12 +19,12 @@ struct LatestChange {
 };
 
 LatestChange describe_latest_change(ApplyContext& context, const std::string& address) {
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT r.version, r.revision, r.deleted, r.author, r.comment, r.time FROM release r JOIN config c "
       "ON r.id = c.release WHERE c.key = ?",
       address);
   if (!rows.next()) return {.message = errors::ChangeNone{}, .members = {{"key", address}, {"revision", 0}}};
-  const std::string author = rows.get_string(3), comment = rows.get_string(4), time = format_time(rows.get_time(5));
+  const std::string author = rows.get_string(3), comment = rows.get_string(4), time = format_timestamp(rows.get_timestamp(5));
   LocalizedMessage change = errors::ChangeDeleted{.author = author, .time = time};
   if (!rows.get_bool(2)) change = errors::ChangePublished{.author = author, .version = rows.get_uint(0), .time = time};
   if (!comment.empty())
@@ -41,9 +41,9 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
 
 }  // namespace
 
-Result<> check_precondition(ApplyContext& context, const log::Precondition& expected, const std::string& address,
+Result<> check_config_precondition(ApplyContext& context, const log::Precondition& expected, const std::string& address,
                         const std::optional<LatestRelease>& current) {
-  const Revision revision = is_live(current) ? current->revision : 0;
+  const Revision revision = is_published(current) ? current->revision : 0;
   if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
   auto [change, details] = describe_latest_change(context, address);
   if (expected.must_exist()) return fail(errors::ExpectedConfigMissing{.key = address, .change = change}, to_json_string(details));
@@ -54,23 +54,23 @@ Result<> check_precondition(ApplyContext& context, const log::Precondition& expe
   return fail(errors::ConfigChanged{.key = address, .expected = expected.revision(), .change = change}, to_json_string(details));
 }
 
-Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& read) {
-  const std::string& text = read.address();
+Result<> check_read_condition(ApplyContext& context, const log::PublishConfigs::ReadCondition& condition) {
+  const std::string& text = condition.address();
   const auto check = [&](const std::string& address, Revision revision) -> Result<> {
-    if (revision <= read.revision()) return {};
+    if (revision <= condition.revision()) return {};
     auto [change, details] = describe_latest_change(context, address);
-    details["expected"] = read.revision();
-    return fail(errors::ConfigChangedSinceRead{.key = address, .expected = read.revision(), .change = change},
+    details["expected"] = condition.revision();
+    return fail(errors::ConfigChangedSinceRead{.key = address, .expected = condition.revision(), .change = change},
                 to_json_string(details));
   };
-  if (!read.is_prefix()) {
+  if (!condition.is_prefix()) {
     const auto current = find_latest_release(context, text);
     return check(text, current ? current->revision : 0);
   }
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT c.key, r.revision FROM config c JOIN release r ON r.id = c.release WHERE c.key >= ? ORDER BY c.key",
       text);
-  while (rows.next() && rows.get_view(0).starts_with(text))
+  while (rows.next() && rows.get_string_view(0).starts_with(text))
     TRYV(check(rows.get_string(0), rows.get_uint(1)));
   return {};
 }
@@ -85,15 +85,15 @@ Result<> check_draft_precondition(ApplyContext& context, const log::Precondition
   boost::json::object details{{"key", address}, {"revision", revision}};
   if (expected != nullptr && !expected->must_exist()) details["expected"] = expected->revision();
   if (!draft) return fail(errors::ExpectedDraftMissing{.key = address}, to_json_string(details));
-  const std::string time = format_time(draft->time);
+  const std::string time = format_timestamp(draft->saved_at);
   details["author"] = draft->author;
   details["time"] = time;
   return fail(errors::DraftChanged{.author = draft->author, .key = address, .time = time, .revision = revision},
               to_json_string(details));
 }
 
-Result<> check_draft_base(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current) {
-  if (draft.base_release == (is_live(current) ? current->number : 0)) return {};
+Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current) {
+  if (draft.base_release == (is_published(current) ? current->number : 0)) return {};
   auto [change, details] = describe_latest_change(context, draft.address);
   details["base_version"] = draft.base_release;
   const LocalizedMessage base = draft.base_release == 0 ? LocalizedMessage(errors::DraftBaseNone{})
@@ -101,9 +101,9 @@ Result<> check_draft_base(ApplyContext& context, const Draft& draft, const std::
   return fail(errors::DraftBaseChanged{.key = draft.address, .base = base, .change = change}, to_json_string(details));
 }
 
-Result<> check_compared_revision(ApplyContext& context, const std::string& address, const std::optional<LatestRelease>& before,
+Result<> check_no_newer_encrypted_values(ApplyContext& context, const std::string& address, const std::optional<LatestRelease>& current,
                         Revision compared_revision) {
-  if (!is_live(before) || before->revision == compared_revision) return {};
+  if (!is_published(current) || current->revision == compared_revision) return {};
   const bool has_values = context.db
                               .query(
                                   "SELECT 1 FROM config c JOIN release r ON r.id = c.release WHERE c.key = ? AND "

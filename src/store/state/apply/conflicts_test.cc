@@ -19,7 +19,7 @@ class Conflicts : public StateTest {
   log::Command save(const std::string& actor, const std::string& content, std::optional<ReleaseNumber> base = {}) {
     log::Command command = by(commands.save_draft(kAddress, content), actor);
     command.mutable_save_draft()->set_require_own_draft(true);
-    command.mutable_save_draft()->set_base_release(base.value_or(release(kAddress) ? release(kAddress)->number : 0));
+    command.mutable_save_draft()->set_base_release(base.value_or(find_release(kAddress) ? find_release(kAddress)->number : 0));
     return command;
   }
   log::Command publish_draft(const std::string& content) {
@@ -47,7 +47,7 @@ TEST_F(Conflicts, RejectADraftBasedOnAnOlderRelease) {
   EXPECT_THAT(refusal(publish_draft("a: 2\n")), AllOf(HasReason("draft_base_version", {{"version", 1}}),
                                                       HasReason("change_published", {{"author", "li"}, {"version", 2}}),
                                                       HasSubstr("ticket 7"), HasSubstr("\"base_version\":1")));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: hotfix\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: hotfix\n");
   EXPECT_TRUE(queries.get_draft(make_address(kAddress)));
 }
 
@@ -72,7 +72,7 @@ TEST_F(Conflicts, RejectADraftAfterADeletionOrForANewConfig) {
   run_ok(hotfix());
   EXPECT_THAT(refusal(publish_draft("a: 2\n")), HasReason("draft_base_none"));
   run_ok(save("wang", "a: 3\n"));
-  run_ok(by(commands.remove(kAddress), "li"));
+  run_ok(by(commands.delete_config(kAddress), "li"));
   EXPECT_THAT(refusal(publish_draft("a: 3\n")), HasReason("change_deleted", {{"author", "li"}}));
 }
 
@@ -83,7 +83,7 @@ TEST_F(Conflicts, AcceptAnOutdatedDraftIfTheAuthorHasSeenTheLatestRelease) {
   auto command = publish_draft("a: 2\n");
   command.mutable_publish_configs()->mutable_configs(0)->mutable_expected()->set_revision(seen);
   run_ok(command);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(Conflicts, KeepTheDraftOfAnotherUser) {
@@ -105,16 +105,16 @@ TEST_F(Conflicts, DeleteADraftEqualToThePublishedContentWithoutANewRelease) {
   run_ok(save("wang", "a: 1\n"));
   apply(publish_draft("a: 1\n"));
   EXPECT_THAT(commit().events, SizeIs(0));
-  EXPECT_EQ(release(kAddress)->number, 1);
+  EXPECT_EQ(find_release(kAddress)->number, 1);
   EXPECT_FALSE(queries.get_draft(make_address(kAddress)));
 }
 
 TEST_F(Conflicts, RecordThePreviousVersionOfEachConfigInARevision) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-  run_ok(commands.remove(kOtherAddress));
+  run_ok(commands.delete_config(kOtherAddress));
   auto import = commands.publish(kAddress, "a: 2\n");
-  commands.add(*import.mutable_publish_configs(), kOtherAddress, "b: 2\n");
+  commands.add_config(*import.mutable_publish_configs(), kOtherAddress, "b: 2\n");
   const Revision imported = run_ok(import).revision();
   run_ok(commands.publish(kAddress, "a: 3\n"));
 

@@ -38,8 +38,8 @@ void report_dependent(ApplyContext& context, std::string_view kind, const std::s
 }
 
 std::string stored_key_actor(ApplyContext& context, const std::string& id) {
-  Rows rows = context.db.query("SELECT name FROM access_key WHERE id = ?", id);
-  return format_key_actor(id, rows.next() ? rows.get_view(0) : std::string_view());
+  RowCursor rows = context.db.query("SELECT name FROM access_key WHERE id = ?", id);
+  return format_access_key_actor(id, rows.next() ? rows.get_string_view(0) : std::string_view());
 }
 
 std::string dependent_scope(std::string_view environment, std::string_view application) {
@@ -61,10 +61,10 @@ void report_automatic_changes(ApplyContext& context, const std::string& actor, c
       report_dependent(context, "scheduled_publish", std::to_string(request.number), request.environment, loss.schedules);
   }
   // The leader checks the permissions of this actor before each step.
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT name, key FROM gray_release WHERE steps_by = ? AND steps <> '' ORDER BY key, name", actor);
   while (rows.next()) {
-    const AddressParts parts = split_address(rows.get_view(1));
+    const ConfigAddressParts parts = split_config_address(rows.get_string_view(1));
     if (loss.includes(Permission::publish, parts.environment, parts.application, parts.name))
       report_dependent(context, "gray_steps", rows.get_string(0), rows.get_string(1), "paused");
   }
@@ -73,15 +73,15 @@ void report_automatic_changes(ApplyContext& context, const std::string& actor, c
 // The valid keys, with the members that decide what they depend on.
 std::vector<AccessKey> find_keys_created_by(ApplyContext& context, const std::string& user) {
   std::vector<AccessKey> keys;
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT id, applications, environment, role, secrets, delegated FROM access_key WHERE created_by = ? AND revoked "
       "= 0 AND (expires IS NULL OR expires > ?) ORDER BY id",
       user, context.command.time_ms());
   while (rows.next()) {
     keys.push_back({.id = rows.get_string(0),
-                    .applications = LineListCodec::parse(rows.get_view(1)),
+                    .applications = LineListCodec::parse(rows.get_string_view(1)),
                     .environment = rows.get_string(2),
-                    .role = parse_role(rows.get_view(3)).value_or(Role::viewer),
+                    .role = parse_role(rows.get_string_view(3)).value_or(Role::viewer),
                     .can_read_secrets = rows.get_bool(4),
                     .delegated = rows.get_bool(5)});
   }
@@ -94,7 +94,7 @@ void report_created_keys(ApplyContext& context, const std::string& user, const P
     return loss.includes(permission, scope.environment, scope.application, {});
   };
   std::erase_if(keys, [&](const AccessKey& key) {
-    return !is_missing_key_permission(key, is_lost) || is_missing_key_permission(key, loss.was_missing);
+    return !is_missing_key_creation_permission(key, is_lost) || is_missing_key_creation_permission(key, loss.was_missing);
   });
   for (const AccessKey& key : keys) {
     std::string scopes;
@@ -109,12 +109,12 @@ void report_created_keys(ApplyContext& context, const std::string& user, const P
 }
 
 void report_owned_subscriptions(ApplyContext& context, const std::string& user, const PermissionLoss& loss) {
-  Rows rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
+  RowCursor rows = context.db.query("SELECT name, environment, application, " CC_SUBSCRIPTION_NEEDS_OWNER
                                " FROM subscription WHERE owner = ? AND until = 0 ORDER BY name",
                                user);
   while (rows.next()) {
-    if (!loss.includes(Permission::manage_applications, rows.get_view(1), rows.get_view(2), {})) continue;
-    report_dependent(context, "subscription", rows.get_string(0), dependent_scope(rows.get_view(1), rows.get_view(2)),
+    if (!loss.includes(Permission::manage_applications, rows.get_string_view(1), rows.get_string_view(2), {})) continue;
+    report_dependent(context, "subscription", rows.get_string(0), dependent_scope(rows.get_string_view(1), rows.get_string_view(2)),
                    rows.get_bool(3) ? "paused" : "kept");
   }
 }
@@ -154,7 +154,7 @@ void report_permission_change_dependents(ApplyContext& context, const User& chan
 // Includes all users who have a dependent or a role of their own. Most members of a large group have neither.
 std::set<std::string> find_users_with_dependents(Database& database) {
   std::set<std::string> names;
-  for (Rows rows =
+  for (RowCursor rows =
            database.query("SELECT created_by FROM access_key WHERE revoked = 0 UNION SELECT owner FROM "
                           "subscription UNION SELECT steps_by FROM gray_release UNION SELECT user FROM role_grant");
        rows.next();)
@@ -191,15 +191,15 @@ void report_user_dependents(ApplyContext& context, const std::string& user, User
   report_dependents(context, user, {.dependent_keys = effect, .approvals = effect});
 }
 
-void report_access_key_dependents(ApplyContext& context, const std::string& id) {
-  report_dependent(context, "sessions", id, "", "ended");
-  report_automatic_changes(context, stored_key_actor(context, id), {});
+void report_access_key_dependents(ApplyContext& context, const std::string& access_key_id) {
+  report_dependent(context, "sessions", access_key_id, "", "ended");
+  report_automatic_changes(context, stored_key_actor(context, access_key_id), {});
 }
 
-void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked) {
+void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked_grant) {
   std::optional<User> after = find_enabled_user(context.db, user);
   if (!after) return;
-  std::erase(after->grants, revoked);
+  std::erase(after->grants, revoked_grant);
   report_permission_change_dependents(context, *after, load_user_teams(context.db, *after));
 }
 
@@ -210,8 +210,8 @@ void report_team_dependents(ApplyContext& context, const Team& before, const Tea
     const std::optional<User> user = find_enabled_user(context.db, name);
     if (!user) continue;
     const std::vector<MembershipIndex::Membership> had = earlier.find_memberships(*user), has = later.find_memberships(*user);
-    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &MembershipIndex::Membership::admin) &&
-                                                              std::ranges::none_of(has, &MembershipIndex::Membership::admin));
+    const bool is_demoted = (!had.empty() && has.empty()) || (std::ranges::any_of(had, &MembershipIndex::Membership::is_admin) &&
+                                                              std::ranges::none_of(has, &MembershipIndex::Membership::is_admin));
     if (!is_demoted && (had.empty() || before.grants == after.grants)) continue;
     std::vector<Team> teams = load_user_teams(context.db, *user);
     std::erase_if(teams, [&](const Team& team) { return team.name == after.name; });
@@ -224,9 +224,9 @@ void report_team_dependents(ApplyContext& context, const Team& before, const Tea
 Revision report_application_dependents(ApplyContext& context, const std::string& application) {
   Revision latest = 0;
   // The columns: name, scope, effect, revision.
-  const auto list = [&](std::string_view kind, Rows rows) {
+  const auto list = [&](std::string_view kind, RowCursor rows) {
     while (rows.next()) {
-      report_dependent(context, kind, rows.get_string(0), rows.get_string(1), rows.get_view(2));
+      report_dependent(context, kind, rows.get_string(0), rows.get_string(1), rows.get_string_view(2));
       latest = std::max<Revision>(latest, rows.get_uint(3));
     }
   };
@@ -273,7 +273,7 @@ void deactivate_user_dependents(ApplyContext& context, const std::string& user, 
   for (const AccessKey& key : find_keys_created_by(context, user)) {
     if (!key.depends_on_creator()) continue;
     if (is_deleted) {
-      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.revision(), key.id);
+      context.db.execute("UPDATE access_key SET revoked = 1, revision = ? WHERE id = ?", context.ensure_revision(), key.id);
       context.audit_change(AuditAction::key_revoke, key.id, R"({"revoked":false})", R"({"revoked":true})");
     }
     cancel_actor_schedules(context, stored_key_actor(context, key.id), is_deleted ? "revoked" : "disabled");
@@ -283,12 +283,12 @@ void deactivate_user_dependents(ApplyContext& context, const std::string& user, 
   if (is_deleted) detach_deleted_user(context, user);
 }
 
-void deactivate_access_key_dependents(ApplyContext& context, const std::string& id) {
-  cancel_actor_schedules(context, stored_key_actor(context, id), "revoked");
+void deactivate_access_key_dependents(ApplyContext& context, const std::string& access_key_id) {
+  cancel_actor_schedules(context, stored_key_actor(context, access_key_id), "revoked");
 }
 
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user) {
-  context.db.execute("UPDATE subscription SET revision = ? WHERE owner = ?", context.revision(), user);
+  context.db.execute("UPDATE subscription SET revision = ? WHERE owner = ?", context.ensure_revision(), user);
 }
 
 }  // namespace cc::state

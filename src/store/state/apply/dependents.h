@@ -28,8 +28,8 @@ enum class UserDeactivation { disabled, deleted };
 
 // These add the dependents to the outcome. Call them before the first write, so that a dry run lists them, too.
 void report_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
-void report_access_key_dependents(ApplyContext& context, const std::string& id);
-void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked);
+void report_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
+void report_grant_dependents(ApplyContext& context, const std::string& user, const Grant& revoked_grant);
 // For all users who lose roles by this change of a team. Of those who leave it or no longer run it, it also lists their
 // own roles for its applications.
 void report_team_dependents(ApplyContext& context, const Team& before, const Team& after);
@@ -38,7 +38,7 @@ Revision report_application_dependents(ApplyContext& context, const std::string&
 
 // Call these after the audit record of the change was written.
 void deactivate_user_dependents(ApplyContext& context, const std::string& user, UserDeactivation deactivation);
-void deactivate_access_key_dependents(ApplyContext& context, const std::string& id);
+void deactivate_access_key_dependents(ApplyContext& context, const std::string& access_key_id);
 
 // Makes the leader read the user's subscriptions again. For each change that can pause or resume them.
 void touch_owned_subscriptions(ApplyContext& context, const std::string& user);

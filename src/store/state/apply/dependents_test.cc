@@ -26,7 +26,7 @@ class Dependents : public ChangeRequests {
     run_ok(schedule_by("li"));
   }
   log::Command create_key(const std::string& id, const std::string& role) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor("li");
     auto& op = *command.mutable_create_access_key();
     op.set_id(id);
@@ -37,7 +37,7 @@ class Dependents : public ChangeRequests {
   }
   log::Command subscribe(const std::string& actor, const std::string& name, const std::string& form, Revision after = 0,
                          const std::string& address = "address") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor(actor);
     auto& op = *command.mutable_put_subscription();
     op.set_name(name);
@@ -91,7 +91,7 @@ TEST_F(Dependents, PauseWhileTheirUserIsDisabled) {
 }
 
 TEST_F(Dependents, EndWithADeletedUserUnlessApplicationsNeedThem) {
-  log::Command deletion = commands.make();
+  log::Command deletion = commands.make_command();
   deletion.mutable_delete_user()->set_name("li");
   EXPECT_THAT(dependents_after(deletion),
               ElementsAre("sessions li () ended", "access_key ck_app (*/shop) kept", "access_key ck_ci (*/shop) ended",
@@ -123,7 +123,7 @@ TEST_F(Dependents, DelegatedKeyNeedsEachPermissionOfItsCreator) {
   }
   run_ok(commands.grant("sun", "secrets", "", true));
   EXPECT_THAT(dependents_after(commands.grant("sun", "keys", "", true)), IsEmpty()) << "it is paused already";
-  log::Command deletion = commands.make();
+  log::Command deletion = commands.make_command();
   deletion.mutable_delete_user()->set_name("sun");
   run_ok(deletion);
   EXPECT_TRUE(key().revoked);
@@ -152,7 +152,7 @@ TEST_F(Dependents, PauseWhileTheirUserLacksTheRole) {
 TEST_F(Dependents, PauseWhenTheirApplicationLeavesTheTeam) {
   const auto move_to = [&](const std::string& team) {
     run_ok(commands.put_team(team));
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_application()->set_name("shop");
     command.mutable_put_application()->set_team(team);
     run_ok(command);
@@ -182,7 +182,7 @@ TEST_F(Dependents, IncludeASubscriptionWhoseAddressTheUserHasChanged) {
 
 TEST_F(Dependents, EndWithARevokedKey) {
   run_ok(schedule_by("key:ck_ci"));
-  log::Command revocation = commands.make();
+  log::Command revocation = commands.make_command();
   revocation.mutable_revoke_access_key()->set_id("ck_ci");
   EXPECT_THAT(dependents_after(revocation), ElementsAre("sessions ck_ci () ended", "scheduled_publish 1 (prod) ended"));
   EXPECT_FALSE(request().publish_at);

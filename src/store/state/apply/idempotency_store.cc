@@ -41,17 +41,17 @@ Hash128 hash_idempotency_key(std::string_view key, std::string_view actor) {
 }  // namespace
 
 void IdempotencyStore::load(Database& database) {
-  sequences_.clear();
+  sequence_by_key_hash_.clear();
   first_sequence_ = 1;
   last_sequence_ = 0;
-  last_time_ = {};
-  last_clock_ = LogicalTime(0);
+  last_command_time_ = {};
+  last_logical_time_ = LogicalTime(0);
   {
-    Rows rows = database.query("SELECT sequence, request_id, actor FROM answered ORDER BY sequence");
+    RowCursor rows = database.query("SELECT sequence, request_id, actor FROM answered ORDER BY sequence");
     while (rows.next()) {
       if (last_sequence_ == 0) first_sequence_ = rows.get_uint(0);
       last_sequence_ = rows.get_uint(0);
-      sequences_[hash_idempotency_key(rows.get_view(1), rows.get_view(2))] = last_sequence_;
+      sequence_by_key_hash_[hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2))] = last_sequence_;
     }
   }
   load_latest(database);
@@ -59,20 +59,20 @@ void IdempotencyStore::load(Database& database) {
 
 void IdempotencyStore::load_for_command(Database& database, const log::Command& command) {
   const std::string& key = effective_idempotency_key(command);
-  if (Rows rows = database.query(
+  if (RowCursor rows = database.query(
           "SELECT sequence FROM answered WHERE request_id = ? AND actor = ? ORDER BY sequence DESC LIMIT 1", key,
           command.actor());
       rows.next())
-    sequences_[hash_idempotency_key(key, command.actor())] = rows.get_uint(0);
+    sequence_by_key_hash_[hash_idempotency_key(key, command.actor())] = rows.get_uint(0);
   load_latest(database);
 }
 
-Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, const Options& options,
+Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, const StateOptions& options,
                                                           const log::Command& command) const {
   if (effective_idempotency_key(command).empty()) return std::nullopt;
-  const auto found = sequences_.find(hash_idempotency_key(effective_idempotency_key(command), command.actor()));
-  if (found == sequences_.end()) return std::nullopt;
-  Rows rows = database.query("SELECT fingerprint, outcome, clock FROM answered WHERE sequence = ?", found->second);
+  const auto found = sequence_by_key_hash_.find(hash_idempotency_key(effective_idempotency_key(command), command.actor()));
+  if (found == sequence_by_key_hash_.end()) return std::nullopt;
+  RowCursor rows = database.query("SELECT fingerprint, outcome, clock FROM answered WHERE sequence = ?", found->second);
   if (!rows.next()) throw SQLite::Exception("the outcome of an earlier request is missing", SQLITE_CORRUPT);
   if (is_expired(found->second, LogicalTime(rows.get_uint(2)), logical_time(command), options)) return std::nullopt;
   if (!is_same_request(command, rows.get_uint(0))) {
@@ -80,38 +80,38 @@ Result<std::optional<log::Outcome>> IdempotencyStore::find(Database& database, c
                 R"({"idempotency_key":"used for another request"})");
   }
   log::Outcome outcome;
-  const std::string_view bytes = rows.get_view(1);
+  const std::string_view bytes = rows.get_string_view(1);
   if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
     throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
   }
   return outcome;
 }
 
-void IdempotencyStore::insert(Database& database, const Options& options, const log::Command& command,
-                               std::string_view outcome) {
+void IdempotencyStore::insert(Database& database, const StateOptions& options, const log::Command& command,
+                               std::string_view encoded_outcome) {
   if (effective_idempotency_key(command).empty()) return;
-  last_clock_ = logical_time(command);
-  last_time_ = from_unix_ms(command.time_ms());
+  last_logical_time_ = logical_time(command);
+  last_command_time_ = from_unix_ms(command.time_ms());
   database.defer_insert("answered", {++last_sequence_, command.actor(), effective_idempotency_key(command), stored_fingerprint(command),
-                                     command.time_ms(), Blob{outcome}, last_clock_.count()});
-  sequences_[hash_idempotency_key(effective_idempotency_key(command), command.actor())] = last_sequence_;
+                                     command.time_ms(), Blob{encoded_outcome}, last_logical_time_.count()});
+  sequence_by_key_hash_[hash_idempotency_key(effective_idempotency_key(command), command.actor())] = last_sequence_;
   if (last_sequence_ % kPurgeIntervalRows != 0) return;
 
   std::uint64_t keep = first_sequence_;
   {
-    Rows rows = database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", kMaxPurgedRows);
-    while (rows.next() && is_expired(rows.get_uint(0), LogicalTime(rows.get_uint(1)), last_clock_, options))
+    RowCursor rows = database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", kMaxPurgedRows);
+    while (rows.next() && is_expired(rows.get_uint(0), LogicalTime(rows.get_uint(1)), last_logical_time_, options))
       keep = rows.get_uint(0) + 1;
   }
   purge_before(database, keep);
 }
 
-void IdempotencyStore::purge_older_than(Database& database, const Options& options, std::chrono::milliseconds age) {
+void IdempotencyStore::purge_older_than(Database& database, const StateOptions& options, std::chrono::milliseconds age) {
   // The newest row always stays: it has the clock.
-  const LogicalTime cutoff = last_clock_ - std::max(age, options.min_idempotency_ttl);
+  const LogicalTime cutoff = last_logical_time_ - std::max(age, options.min_idempotency_ttl);
   std::uint64_t keep = first_sequence_;
   {
-    Rows rows = database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", 10 * kMaxPurgedRows);
+    RowCursor rows = database.query("SELECT sequence, clock FROM answered ORDER BY sequence LIMIT ?", 10 * kMaxPurgedRows);
     while (rows.next() && LogicalTime(rows.get_uint(1)) < cutoff)
       keep = rows.get_uint(0) + 1;
   }
@@ -119,19 +119,19 @@ void IdempotencyStore::purge_older_than(Database& database, const Options& optio
 }
 
 void IdempotencyStore::load_latest(Database& database) {
-  Rows rows = database.query("SELECT sequence, time, clock FROM answered ORDER BY sequence DESC LIMIT 1");
+  RowCursor rows = database.query("SELECT sequence, time, clock FROM answered ORDER BY sequence DESC LIMIT 1");
   if (!rows.next()) return;
   last_sequence_ = rows.get_uint(0);
-  last_time_ = rows.get_time(1);
-  last_clock_ = LogicalTime(rows.get_uint(2));
+  last_command_time_ = rows.get_timestamp(1);
+  last_logical_time_ = LogicalTime(rows.get_uint(2));
 }
 
 IdempotencyStore::LogicalTime IdempotencyStore::logical_time(const log::Command& command) const {
-  if (last_sequence_ < first_sequence_) return last_clock_;
-  return last_clock_ + std::clamp(from_unix_ms(command.time_ms()) - last_time_, LogicalTime(0), kMaxClockStep);
+  if (last_sequence_ < first_sequence_) return last_logical_time_;
+  return last_logical_time_ + std::clamp(from_unix_ms(command.time_ms()) - last_command_time_, LogicalTime(0), kMaxClockStep);
 }
 
-bool IdempotencyStore::is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now, const Options& options) const {
+bool IdempotencyStore::is_expired(std::uint64_t sequence, LogicalTime stored_at, LogicalTime now, const StateOptions& options) const {
   if (stored_at + options.idempotency_ttl < now) return true;
   const bool too_many = sequence + options.max_idempotency_keys <= last_sequence_;
   return too_many && stored_at + options.min_idempotency_ttl < now;
@@ -140,11 +140,11 @@ bool IdempotencyStore::is_expired(std::uint64_t sequence, LogicalTime stored_at,
 void IdempotencyStore::purge_before(Database& database, std::uint64_t sequence) {
   if (sequence <= first_sequence_) return;
   {
-    Rows rows = database.query("SELECT sequence, request_id, actor FROM answered WHERE sequence < ? ORDER BY sequence",
+    RowCursor rows = database.query("SELECT sequence, request_id, actor FROM answered WHERE sequence < ? ORDER BY sequence",
                                sequence);
     while (rows.next()) {
-      const auto known = sequences_.find(hash_idempotency_key(rows.get_view(1), rows.get_view(2)));
-      if (known != sequences_.end() && known->second == rows.get_uint(0)) sequences_.erase(known);
+      const auto known = sequence_by_key_hash_.find(hash_idempotency_key(rows.get_string_view(1), rows.get_string_view(2)));
+      if (known != sequence_by_key_hash_.end() && known->second == rows.get_uint(0)) sequence_by_key_hash_.erase(known);
     }
   }
   database.execute("DELETE FROM answered WHERE sequence < ?", sequence);

@@ -9,7 +9,7 @@ using testing::SizeIs;
 
 class IdempotencyTest : public StateTest {
  protected:
-  explicit IdempotencyTest(Options options = {}) : StateTest(options) {}
+  explicit IdempotencyTest(StateOptions options = {}) : StateTest(options) {}
 };
 
 TEST_F(IdempotencyTest, ReturnTheFirstResultAndChangeNothing) {
@@ -25,9 +25,9 @@ TEST_F(IdempotencyTest, ReturnTheFirstResultAndChangeNothing) {
   EXPECT_EQ(again.published(0).release_number(), 1);
   EXPECT_TRUE(again.created());
   EXPECT_THAT(commit().events, IsEmpty());
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(revision(), was);
-  EXPECT_THAT(audit({.action = "config.publish"}), SizeIs(2));
+  EXPECT_THAT(audit_records({.action = "config.publish"}), SizeIs(2));
 }
 
 TEST_F(IdempotencyTest, AreRecognisedWithinABatchAndAfterARestart) {
@@ -40,17 +40,17 @@ TEST_F(IdempotencyTest, AreRecognisedWithinABatchAndAfterARestart) {
 }
 
 TEST_F(IdempotencyTest, RemainRejectedAfterTheReasonIsGone) {
-  const auto command = commands.remove(kAddress);
+  const auto command = commands.delete_config(kAddress);
   EXPECT_THAT(run(command), IsRejected(Code::not_found));
   run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto again = run(command);
   EXPECT_THAT(again, IsRejected(Code::not_found));
   EXPECT_TRUE(again.is_duplicate());
-  EXPECT_FALSE(release(kAddress)->deleted);
+  EXPECT_FALSE(find_release(kAddress)->deleted);
 }
 
 TEST_F(IdempotencyTest, AreRecognisedDespiteDifferentHashesAndIds) {
-  auto command = commands.make();
+  auto command = commands.make_command();
   command.mutable_create_access_key()->set_id("ck_1");
   command.mutable_create_access_key()->add_applications("shop");
   run_ok(command);
@@ -64,7 +64,7 @@ TEST_F(IdempotencyTest, BelongToOneActor) {
   run_ok(command);
   command.set_actor("li");
   EXPECT_FALSE(run_ok(command).is_duplicate());
-  EXPECT_EQ(release(kAddress)->number, 2);
+  EXPECT_EQ(find_release(kAddress)->number, 2);
 }
 
 log::Command with_fingerprint(log::Command command, std::uint64_t fingerprint) {
@@ -77,13 +77,13 @@ TEST_F(IdempotencyTest, RejectTheKeyOfAnotherRequest) {
   const auto first = with_fingerprint(commands.publish(kAddress, "a: 1\n"), 1);
   run_ok(first);
   EXPECT_THAT(run(with_fingerprint(commands.publish(kAddress, "a: 2\n"), 2)), IsRejected(Code::invalid_argument));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_TRUE(run(first).is_duplicate());
 }
 
 TEST_F(IdempotencyTest, NeverGiveACommandTheOutcomeOfAnotherType) {
   run_ok(with_fingerprint(commands.publish(kAddress, "a: 1\n"), 1));
-  EXPECT_THAT(run(with_fingerprint(commands.remove(kAddress), 1)), IsRejected(Code::invalid_argument));
+  EXPECT_THAT(run(with_fingerprint(commands.delete_config(kAddress), 1)), IsRejected(Code::invalid_argument));
 }
 
 TEST_F(IdempotencyTest, NeedAKey) {
@@ -91,7 +91,7 @@ TEST_F(IdempotencyTest, NeedAKey) {
   command.clear_request_id();
   run_ok(command);
   EXPECT_FALSE(run_ok(command).is_duplicate());
-  EXPECT_EQ(release(kAddress)->number, 2);
+  EXPECT_EQ(find_release(kAddress)->number, 2);
 }
 
 TEST_F(IdempotencyTest, AreRecognisedDespiteAClockJump) {
@@ -105,7 +105,7 @@ TEST_F(IdempotencyTest, AreRecognisedDespiteAClockJump) {
     command.set_time_ms(other.time_ms());
     EXPECT_TRUE(run(command).is_duplicate()) << hours;
   }
-  EXPECT_EQ(release(kAddress)->number, 1);
+  EXPECT_EQ(find_release(kAddress)->number, 1);
 }
 
 class ShortIdempotencyTest : public IdempotencyTest {
@@ -141,7 +141,7 @@ TEST_F(IdempotencyTest, EndWithTheHistoryButLastAMinute) {
       other.set_time_ms(command.time_ms());
       run_ok(other);
     }
-    log::Command purge = commands.make();
+    log::Command purge = commands.make_command();
     purge.set_time_ms(command.time_ms());
     purge.mutable_purge_history()->set_outcome_ttl_ms(1000);
     run_ok(purge);
@@ -176,7 +176,7 @@ class LimitedIdempotencyTest : public IdempotencyTest {
   }
   std::uint64_t rows() {
     Database reader(file, Database::OpenMode::read);
-    Rows counted = reader.query("SELECT count(*) FROM answered");
+    RowCursor counted = reader.query("SELECT count(*) FROM answered");
     return counted.next() ? counted.get_uint(0) : 0;
   }
 

@@ -17,8 +17,8 @@ constexpr char kMigrationCursor = 'm';
 
 Timestamp latest_release_time(Database& db, const std::optional<LatestRelease>& latest) {
   if (!latest) return {};
-  Rows rows = db.query("SELECT time FROM release WHERE id = ?", latest->id);
-  return rows.next() ? rows.get_time(0) : Timestamp{};
+  RowCursor rows = db.query("SELECT time FROM release WHERE id = ?", latest->release_id);
+  return rows.next() ? rows.get_timestamp(0) : Timestamp{};
 }
 
 void store_history_release(ApplyContext& context, const Release& current, const log::PublishConfigs::Item& item,
@@ -34,7 +34,7 @@ void store_history_release(ApplyContext& context, const Release& current, const 
   release.sha256 = item.sha256();
   release.encrypted_data_key = item.encrypted_data_key();
   release.comment = item.origin().comment();
-  store_release(context, find_latest_release(context, release.address_text), release, {}, {item.origin().author(), time});
+  write_release_rows(context, find_latest_release(context, release.address_text), release, {}, {item.origin().author(), time});
   context.outcome.set_imported_releases(context.outcome.imported_releases() + 1);
 }
 
@@ -42,7 +42,7 @@ void store_history_release(ApplyContext& context, const Release& current, const 
 
 Result<> plan_imported_history(ApplyContext& context, const log::PublishConfigs::Item& item, PlannedRelease& planned) {
   for (const log::PublishConfigs::Item& entry : item.history())
-    TRYV(check_encryption(context, planned.release.address_text, entry.content(), planned.release.secret));
+    TRYV(check_content_encryption(context, planned.release.address_text, entry.content(), planned.release.secret));
   if (!item.origin().comment().empty()) planned.release.comment = item.origin().comment();
   if (item.has_origin()) planned.imported = &item;
   return {};
@@ -70,20 +70,20 @@ void store_imported_history(ApplyContext& context, PlannedRelease& planned) {
 
 void record_import(ApplyContext& context, const std::string& address, const std::string& source) {
   const auto current = find_latest_release(context, address);
-  if (!is_live(current)) {
+  if (!is_published(current)) {
     context.db.execute("DELETE FROM imported WHERE key = ?", address);
     return;
   }
   std::string known = source;
   // An export does not name its part of the product.
-  if (Rows rows = context.db.query("SELECT source FROM imported WHERE key = ?", address);
-      rows.next() && (source == kUnknownSource || source == source_product(rows.get_view(0))))
+  if (RowCursor rows = context.db.query("SELECT source FROM imported WHERE key = ?", address);
+      rows.next() && (source == kUnknownMigrationSource || source == migration_source_product(rows.get_string_view(0))))
     known = rows.get_string(0);
   context.db.execute("REPLACE INTO imported VALUES (?, ?, ?, ?)", address, current->revision, current->sha256, known);
 }
 
 Result<> apply(ApplyContext& context, const log::PutImportMarks& op) {
-  context.set_action(AuditAction::import_mark, "");
+  context.set_audit_action(AuditAction::import_mark, "");
   int changed = 0;
   for (const log::PutImportMarks::Mark& mark : op.marks()) {
     changed +=
@@ -94,42 +94,42 @@ Result<> apply(ApplyContext& context, const log::PutImportMarks& op) {
                   mark.name(), mark.value());
   }
   if (changed == 0) {
-    context.audit_unchanged();
+    context.audit_no_op();
   } else {
     context.audit_change("", to_json_string({{"marks", changed}}));
   }
   return {};
 }
 
-Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& prefix, const PageRequest& page,
-                                                       const VisibilityFilter& visible) const {
+Result<Page<MigratedConfig>> Queries::list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
+                                                       const VisibilityFilter& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kMigrationCursor));
   return query([&](Database& db) -> Result<Page<MigratedConfig>> {
     Page<MigratedConfig> found;
-    Rows rows = db.query(
+    RowCursor rows = db.query(
         "SELECT i.key, i.source, r.revision <> i.revision, c.deleted FROM imported i CROSS JOIN config c ON c.key = "
         "i.key CROSS JOIN release r ON r.id = c.release WHERE i.key > ? ORDER BY i.key",
-        std::max(prefix, after));
-    while (rows.next() && rows.get_view(0).starts_with(prefix)) {
-      if (visible && !visible(ConfigAddress::from_parts(split_address(rows.get_view(0))))) continue;
+        std::max(address_prefix, after));
+    while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
+      if (visibility_filter && !visibility_filter(ConfigAddress::from_parts(split_config_address(rows.get_string_view(0))))) continue;
       MigratedConfig item{
           .address = rows.get_string(0), .source = rows.get_string(1), .modified_locally = rows.get_bool(2), .deleted = rows.get_bool(3)};
-      if (!add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.address; }))
+      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.address; }))
         break;
     }
     return found;
   });
 }
 
-Result<Page<ImportMark>> Queries::list_import_marks(const std::string& prefix, const PageRequest& page) const {
+Result<Page<ImportMark>> Queries::list_import_marks(const std::string& address_prefix, const PageRequest& page) const {
   TRY(const std::string after, decode_cursor(page, kMigrationCursor));
   return query([&](Database& db) -> Result<Page<ImportMark>> {
     Page<ImportMark> found;
-    Rows rows = db.query("SELECT name, value FROM import_mark WHERE name >= ? AND name <> ? ORDER BY name",
-                         std::max(prefix, after), after);
-    while (rows.next() && rows.get_view(0).starts_with(prefix)) {
+    RowCursor rows = db.query("SELECT name, value FROM import_mark WHERE name >= ? AND name <> ? ORDER BY name",
+                         std::max(address_prefix, after), after);
+    while (rows.next() && rows.get_string_view(0).starts_with(address_prefix)) {
       ImportMark item{.name = rows.get_string(0), .value = rows.get_string(1)};
-      if (!add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.name; }))
+      if (!try_add_to_page(found, page.limit, kMigrationCursor, std::move(item), [](const auto& last) { return last.name; }))
         break;
     }
     return found;

@@ -15,7 +15,7 @@ namespace cc::state {
 // The newest release of a config, or its tombstone, without content.
 struct LatestRelease {
   std::uint64_t config_id = 0;  // config.number
-  std::uint64_t id = 0;      // release.id
+  std::uint64_t release_id = 0;      // release.id
   ReleaseNumber number = 0;
   Revision revision = 0, created_revision = 0;
   bool deleted = false, secret = false;
@@ -32,9 +32,9 @@ class LatestReleaseCache {
     const auto it = entries_.find(address);
     return it == entries_.end() ? nullptr : &it->second;
   }
-  void put(const std::string& address, LatestRelease current) {
+  void put(const std::string& address, LatestRelease release) {
     if (entries_.size() >= kMaxEntries) entries_.clear();
-    entries_.insert_or_assign(address, std::move(current));
+    entries_.insert_or_assign(address, std::move(release));
   }
   void erase(const std::string& address) { entries_.erase(address); }
 

@@ -9,7 +9,7 @@
 namespace cc::state {
 namespace {
 
-Revision read_first_revision(Rows rows) {
+Revision read_first_revision(RowCursor rows) {
   return rows.next() ? rows.get_uint(0) : 0;
 }
 
@@ -42,7 +42,7 @@ void mark_pipeline_in_sync(ApplyContext& context, const std::string& address) {
   if (last > find_pipeline_mark(context.db, address)) context.db.execute("REPLACE INTO pipeline_mark VALUES (?, ?)", address, last);
 }
 
-Result<Revision> Queries::get_pipeline_mark(const std::string& address) const {
+Result<Revision> Queries::get_pipeline_synced_revision(const std::string& address) const {
   return query([&](Database& db) -> Result<Revision> { return find_pipeline_mark(db, address); });
 }
 

@@ -28,7 +28,7 @@ class StoredRejections : public StateTest {
   }
   // The state of a node that has applied the same log, but has another message for the latest refusal.
   std::unique_ptr<State> state_with_other_words(log::Outcome latest) {
-    EXPECT_TRUE(state->begin_snapshot().value()->write(other_file));
+    EXPECT_TRUE(state->begin_snapshot().value()->write_to(other_file));
     {
       Database database(other_file, Database::OpenMode::write);
       database.execute_script(fmt::format("UPDATE attempt SET message = '{}'", kOtherWords));
@@ -48,7 +48,7 @@ TEST_F(StoredRejections, KeepTheirMessageForRepeatedRequestsAndTheAuditLog) {
   ASSERT_THAT(first, IsRejected(Code::conflict));
   EXPECT_THAT(error_message(first), HasSubstr(kAddress));
   reopen();
-  EXPECT_EQ(audit().front().message, error_message(first));
+  EXPECT_EQ(audit_records().front().message, error_message(first));
   const log::Outcome again = run(refused);
   EXPECT_TRUE(again.is_duplicate());
   EXPECT_EQ(error_message(again), error_message(first));
@@ -64,19 +64,19 @@ TEST_F(StoredRejections, HaveReasonAndValuesButNoSentence) {
 }
 
 TEST_F(StoredRejections, WithOtherMessagesAreTheSameState) {
-  log::Command anonymous = commands.remove(kOtherAddress);
+  log::Command anonymous = commands.delete_config(kOtherAddress);
   anonymous.set_actor("anonymous");
   const log::Outcome latest = run(anonymous);
   ASSERT_THAT(latest, IsRejected(Code::not_found));
   const auto other = state_with_other_words(latest);
-  EXPECT_EQ(other->checksum().value(), checksum());
+  EXPECT_EQ(other->compute_checksum().value(), checksum());
 
   const auto apply_to_both = [&](const log::Command& command) {
     run(command);
     log::Outcome outcome;
     EXPECT_TRUE(outcome.ParseFromString(other->apply(index_, command.SerializeAsString()).value()));
     EXPECT_TRUE(other->commit());
-    EXPECT_EQ(other->checksum().value(), checksum());
+    EXPECT_EQ(other->compute_checksum().value(), checksum());
     return outcome;
   };
   EXPECT_EQ(error_message(apply_to_both(anonymous)), kOtherWords);

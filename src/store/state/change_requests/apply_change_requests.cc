@@ -64,9 +64,9 @@ Result<> require_contents(const StoredChangeRequest& request, Revision seen) {
 // The user; for an access key also the user who created it.
 std::vector<std::string> responsible_users(ApplyContext& context, const std::string& actor) {
   std::vector<std::string> people{actor};
-  const std::string id(parse_key_actor(actor).id);
+  const std::string id(parse_access_key_actor(actor).id);
   if (id.empty()) return people;
-  Rows rows = context.db.query("SELECT created_by FROM access_key WHERE id = ?", id);
+  RowCursor rows = context.db.query("SELECT created_by FROM access_key WHERE id = ?", id);
   if (rows.next()) people.push_back(rows.get_string(0));
   return people;
 }
@@ -99,8 +99,8 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
     return fail(errors::ChangeRequestSpansEnvironments{.key = address, .environment = environment});
   }
   const auto current = find_latest_release(context, address);
-  if (item.remove() && !is_live(current)) return fail(errors::ConfigNotFound{.key = address});
-  if (item.has_expected()) TRYV(check_precondition(context, item.expected(), address, current));
+  if (item.remove() && !is_published(current)) return fail(errors::ConfigNotFound{.key = address});
+  if (item.has_expected()) TRYV(check_config_precondition(context, item.expected(), address, current));
   item.set_author(context.command.actor());
   TRYV(check_pipeline_is_current(context, address));
   item.set_source(context.command.source());
@@ -110,13 +110,13 @@ Result<> plan_item(ApplyContext& context, const std::string& environment, log::C
     log::Precondition seen;
     seen.set_revision(item.draft_revision());
     TRYV(check_draft_precondition(context, &seen, false, address, draft));
-    if (!item.has_expected()) TRYV(check_draft_base(context, *draft, current));
+    if (!item.has_expected()) TRYV(check_draft_base_unchanged(context, *draft, current));
     item.set_author(draft->author);
   }
-  if (!item.remove()) TRYV(check_encryption(context, address, item.content(), true));
+  if (!item.remove()) TRYV(check_content_encryption(context, address, item.content(), true));
   item.clear_expected();
-  item.set_base_release(is_live(current) ? current->number : 0);
-  item.set_base_revision(is_live(current) ? current->revision : 0);
+  item.set_base_release(is_published(current) ? current->number : 0);
+  item.set_base_revision(is_published(current) ? current->revision : 0);
   return {};
 }
 
@@ -149,7 +149,7 @@ Result<log::ChangeItem> copy_existing_item(const StoredChangeRequest& request, c
 // Refuses `items` as the contents of the change request if its owner would have too much open.
 Result<> check_owner_quota(ApplyContext& context, const StoredChangeRequest& request,
                              const std::vector<log::ChangeItem>& items) {
-  Rows others = context.db.query(
+  RowCursor others = context.db.query(
       "SELECT count(DISTINCT r.number), coalesce(sum(length(c.content)), 0) FROM change_request r "
       "LEFT JOIN change_content c ON c.request = r.number "
       "WHERE r.owner = ? AND r.status IN ('open', 'sent_back') AND r.number <> ?",
@@ -259,18 +259,18 @@ Revision correct_draft(ApplyContext& context, const log::ChangeItem& old, const 
     discard_draft(context, *draft);
     return 0;
   }
-  PlannedDraft planned{.address = address, .before = draft, .draft = *draft};
+  PlannedDraft planned{.address = address, .previous_draft = draft, .draft = *draft};
   Draft& corrected = planned.draft;
   corrected.format = parse_format(item.format()).value_or(Format::text);
   corrected.content = item.content();
-  corrected.size = item.content().size();
+  corrected.size_bytes = item.content().size();
   corrected.md5 = item.md5();
   corrected.base_release = item.base_release();
   corrected.author = item.author();
   corrected.secret = draft->secret || item.hidden();
   store_draft(context, planned);
-  context.audit_change(AuditAction::draft_save, draft->address, describe_old_draft(context, planned),
-                       describe_new_draft(context, planned));
+  context.audit_change(AuditAction::draft_save, draft->address, old_draft_to_audit_json(context, planned),
+                       new_draft_to_audit_json(context, planned));
   return corrected.revision;
 }
 
@@ -294,11 +294,11 @@ void replace_contents(ApplyContext& context, const log::PutChangeRequest& op,
     }
   }
   move_comments(context.db, request, replaced, op);
-  request.revision = context.revision();
+  request.revision = context.ensure_revision();
 }
 
 void purge_old_requests(ApplyContext& context, std::uint64_t latest) {
-  if (latest <= context.cursor.floors.change_request + kMaxClosedRequests) return;
+  if (latest <= context.apply_state.sequence_floors.change_request_number + kMaxClosedRequests) return;
   context.db.execute("DELETE FROM change_request WHERE number <= ? AND status IN ('published', 'withdrawn')",
                  latest - kMaxClosedRequests);
   context.db.execute(
@@ -324,7 +324,7 @@ std::string with_approvals(ApplyContext& context, const StoredChangeRequest& req
   reviewed.approvals.assign(request.body.approvals().begin(), request.body.approvals().end());
   for (const log::ChangeItem& item : request.body.items())
     reviewed.configs.push_back({.address = to_config_address(item.address())});
-  fill_review(context.db, context.cursor.change_rules, request.body, reviewed);
+  fill_review(context.db, context.apply_state.change_rules, request.body, reviewed);
   if (reviewed.approvals_needed == 0) return details;
   return append_json_members(details, fmt::format(R"("approvals":{},"approvals_needed":{})", reviewed.approval_count(),
                                            reviewed.approvals_needed));
@@ -333,7 +333,7 @@ std::string with_approvals(ApplyContext& context, const StoredChangeRequest& req
 void close_as_published(ApplyContext& context, StoredChangeRequest& request) {
   close_request(request, kPublished);
   const auto is_new = [](const log::ChangeItem& item) { return item.release_number() != item.base_release(); };
-  if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.revision());
+  if (std::ranges::any_of(request.body.items(), is_new)) request.body.set_published_revision(context.ensure_revision());
 }
 
 // Writes the change request, and an audit record.
@@ -399,7 +399,7 @@ void add_update_events(ApplyContext& context, const log::PutChangeRequest& op, c
 // Comments have a limit, and reviews have none.
 Result<> check_comment_limit(ApplyContext& context, const StoredChangeRequest& request, const std::string& verdict) {
   if (verdict != "comment") return {};
-  Rows comments =
+  RowCursor comments =
       context.db.query("SELECT count(*) FROM change_event WHERE request = ? AND what = 'comment'", request.number);
   if (comments.next() && comments.get_int(0) < kMaxComments) return {};
   return fail(errors::TooManyComments{.number = request.number, .limit = kMaxComments});
@@ -433,10 +433,10 @@ void record_rollout_start(ApplyContext& context, StoredChangeRequest& request) {
     const auto current = find_latest_release(context, address);
     if (rolling.contains(address) || !current) continue;
     mark_item_published(context, item, current->number);
-    item.set_base_revision(is_live(current) ? current->revision : 0);  // so that it can be published again
+    item.set_base_revision(is_published(current) ? current->revision : 0);  // so that it can be published again
   }
   request.due_ms = 0;
-  const std::string name = rollout_name(rollout.start_revision());
+  const std::string name = make_rollout_name(rollout.start_revision());
   add_event(context, request, "gray", name);
   save_and_audit(context, request, AuditAction::change_request_gray, "",
          format_event_details(request, {{"title", request.body.title()}, {"gray", name}}));
@@ -480,18 +480,18 @@ void record_promotion(ApplyContext& context, const std::vector<GrayRelease>& pro
 Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
   StoredChangeRequest request;
   const bool is_new = op.number() == 0;
-  context.set_action(is_new ? AuditAction::change_request_open : AuditAction::change_request_update, "");
+  context.set_audit_action(is_new ? AuditAction::change_request_open : AuditAction::change_request_update, "");
   if (is_new) {
     if (op.items().empty()) return fail(errors::ChangeRequestWithoutConfigs{});
     request.environment = op.items(0).address().environment();
-    context.set_action(AuditAction::change_request_open, request.environment);
+    context.set_audit_action(AuditAction::change_request_open, request.environment);
     TRYV(require_environment(context, request.environment));
     request.author = context.command.actor();
-    request.owner = context.owner();
+    request.owner = context.quota_owner();
     request.created_ms = context.command.time_ms();
   } else {
     TRY(request, require_request(context, op.number()));
-    context.set_action(AuditAction::change_request_update, request.audit_target());
+    context.set_audit_action(AuditAction::change_request_update, request.audit_target());
     TRYV(require_not_closed(request));
     if (op.has_expected() && !op.expected().must_exist()) TRYV(require_contents(request, op.expected().revision()));
   }
@@ -514,7 +514,7 @@ Result<> apply(ApplyContext& context, const log::PutChangeRequest& op) {
 
   if (is_new) {
     request.number =
-        std::max(context.db.query_uint("SELECT max(number) FROM change_request"), context.cursor.floors.change_request) + 1;
+        std::max(context.db.query_uint("SELECT max(number) FROM change_request"), context.apply_state.sequence_floors.change_request_number) + 1;
     purge_old_requests(context, request.number);
     context.outcome.set_created(true);
   }
@@ -537,9 +537,9 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op) {
   const std::string& verdict = op.verdict();
   const auto action = find_review_action(verdict);
   if (!action) return fail(errors::ReviewVerdictUnknown{.verdict = escape_unprintable(verdict)});
-  context.set_action(*action, std::to_string(op.number()));
+  context.set_audit_action(*action, std::to_string(op.number()));
   TRY(StoredChangeRequest request, require_request(context, op.number()));
-  context.set_action(*action, request.audit_target());
+  context.set_audit_action(*action, request.audit_target());
   TRYV(require_not_closed(request));
   if (verdict == "resolve" || verdict == "unresolve") return resolve_thread(context, request, op);
   if (op.revision() != 0 && verdict != "comment") TRYV(require_contents(request, op.revision()));
@@ -550,7 +550,7 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op) {
     TRY(const ReviewerPermissions reviewer, check_approval(context, request, op));
     if (!add_approval(request.body, context.command.actor(), reviewer)) {
       context.outcome.set_id(std::to_string(request.number));
-      context.audit_unchanged();
+      context.audit_no_op();
       return {};
     }
   } else if (verdict == "send_back") {
@@ -579,9 +579,9 @@ Result<> apply(ApplyContext& context, const log::ReviewChangeRequest& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op) {
-  context.set_action(AuditAction::change_request_publish, std::to_string(op.number()));
+  context.set_audit_action(AuditAction::change_request_publish, std::to_string(op.number()));
   TRY(StoredChangeRequest request, require_request(context, op.number()));
-  context.set_action(AuditAction::change_request_publish, request.audit_target());
+  context.set_audit_action(AuditAction::change_request_publish, request.audit_target());
   TRYV(require_not_closed(request));
   TRYV(require_not_sent_back(request));
   TRYV(require_contents(request, op.revision()));
@@ -591,7 +591,7 @@ Result<> apply(ApplyContext& context, const log::PublishChangeRequest& op) {
     const std::string address = to_config_address(item.address()).to_string();
     log::Precondition base;
     base.set_revision(item.base_revision());
-    auto same = check_precondition(context, base, address, find_latest_release(context, address));
+    auto same = check_config_precondition(context, base, address, find_latest_release(context, address));
     if (same) continue;
     return fail(std::move(same).error().with_advice(errors::UpdateChangeRequest{.number = request.number}));
   }
@@ -620,9 +620,9 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& op) {
   const AuditAction action = !op.failure().empty() ? AuditAction::change_request_fail
                              : op.at_ms() == 0     ? AuditAction::change_request_unschedule
                                                      : AuditAction::change_request_schedule;
-  context.set_action(action, std::to_string(op.number()));
+  context.set_audit_action(action, std::to_string(op.number()));
   TRY(StoredChangeRequest request, require_request(context, op.number()));
-  context.set_action(action, request.audit_target());
+  context.set_audit_action(action, request.audit_target());
   TRYV(require_not_closed(request));
   if (op.at_ms() != 0) {
     TRYV(require_not_sent_back(request));
@@ -634,12 +634,12 @@ Result<> apply(ApplyContext& context, const log::ScheduleChangeRequest& op) {
     request.body.set_scheduled_by(context.command.actor());
   } else if (request.due_ms == 0) {
     context.outcome.set_id(std::to_string(request.number));
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   request.due_ms = op.at_ms();
-  const std::string when = op.at_ms() == 0 ? "" : format_time(from_unix_ms(op.at_ms()));
-  add_event(context, request, action_verb(action), op.failure().empty() ? when : op.failure());
+  const std::string when = op.at_ms() == 0 ? "" : format_timestamp(from_unix_ms(op.at_ms()));
+  add_event(context, request, audit_action_verb(action), op.failure().empty() ? when : op.failure());
   boost::json::object after{{"title", request.body.title()}};
   if (!when.empty()) after["publish_at"] = when;
   if (!op.failure().empty()) after["why"] = op.failure();

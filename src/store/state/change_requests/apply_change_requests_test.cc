@@ -16,13 +16,13 @@ TEST_F(ChangeRequests, RequireTheApprovalsOfTheEnvironment) {
   EXPECT_THAT(run(publish("li")), IsRejected(Code::permission_denied));
   run_ok(review("zhang", "approve"));
   run_ok(publish("li"));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).release_number, 2u);
   EXPECT_THAT(request().configs.at(0).content, IsEmpty()) << "the release has it";
   EXPECT_THAT(run(publish("li")), IsRejected(Code::conflict));
-  EXPECT_THAT(audit()[1].after, HasSubstr(R"("status":"published")"));
-  EXPECT_THAT(audit()[2].after, HasSubstr(R"("approved_by":["zhang"],"change_request":1})"));
+  EXPECT_THAT(audit_records()[1].after_json, HasSubstr(R"("status":"published")"));
+  EXPECT_THAT(audit_records()[2].after_json, HasSubstr(R"("approved_by":["zhang"],"change_request":1})"));
 }
 
 TEST_F(ChangeRequests, ReadOnlyTheWantedContents) {
@@ -61,7 +61,7 @@ TEST_F(ChangeRequests, LimitWhatOneOwnerHasOpen) {
 }
 
 TEST_F(ChangeRequests, CannotBeApprovedByTheirAuthors) {
-  auto create = commands.make();
+  auto create = commands.make_command();
   create.set_actor("zhang");
   create.mutable_create_access_key()->set_id("ck_1");
   run_ok(create);
@@ -99,7 +99,7 @@ TEST_F(ChangeRequests, MustBeUpdatedAfterAPublishOfTheirConfig) {
 
 TEST_F(ChangeRequests, AreDueUntilPublishedOrChanged) {
   run_ok(put("li", "a: 2\n"));
-  auto schedule = commands.make();
+  auto schedule = commands.make_command();
   schedule.set_actor("li");
   schedule.mutable_schedule_change_request()->set_number(1);
   schedule.mutable_schedule_change_request()->set_revision(request().revision);
@@ -121,7 +121,7 @@ TEST_F(ChangeRequests, ShowThatARestoreHasCancelledTheirSchedule) {
   run_ok(review("zhang", "approve"));
   run_ok(schedule_by("li"));
   const Path backup = directory.path() / "backup.db";
-  ASSERT_TRUE(state->begin_snapshot().value()->write(backup));
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
   ASSERT_TRUE(restore_state(backup, {.backup_name = "last night's"}));
   ASSERT_TRUE(state->restore(backup));
   EXPECT_FALSE(request().publish_at);
@@ -129,9 +129,9 @@ TEST_F(ChangeRequests, ShowThatARestoreHasCancelledTheirSchedule) {
   EXPECT_THAT(request().events.back().text, HasSubstr("last night's"));
   AuditFilter filter;
   filter.action = "change_request.unschedule";
-  const std::vector<AuditRecord> recorded = audit(filter);
+  const std::vector<AuditRecord> recorded = audit_records(filter);
   ASSERT_EQ(recorded.size(), 1u);
-  EXPECT_THAT(recorded.front().after, HasSubstr(kAddress)) << "subscriptions to the application are notified";
+  EXPECT_THAT(recorded.front().after_json, HasSubstr(kAddress)) << "subscriptions to the application are notified";
 }
 
 TEST_F(ChangeRequests, ReturnOnlyValidApprovals) {
@@ -197,7 +197,7 @@ TEST_F(ChangeRequests, AreNotApprovedByAnotherUserOfTheAuthorsAccount) {
   run_ok(sign_on("mei"));
   run_ok(put("mei", "a: 2\n"));
   EXPECT_THAT(run(sign_on("mei.lin")), IsRejected(Code::already_exists));
-  log::Command deletion = commands.make();
+  log::Command deletion = commands.make_command();
   deletion.mutable_delete_user()->set_name("mei");
   run_ok(deletion);
   run_ok(sign_on("mei.lin"));
@@ -244,7 +244,7 @@ TEST_F(ChangeRequests, CanStartAGrayRelease) {
   EXPECT_THAT(run(publish_gray("li", 20)), IsRejected(Code::permission_denied)) << "without an approval";
   run_ok(review("zhang", "approve"));
   run_ok(publish_gray("li", 20));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
   ASSERT_EQ(gray_releases().size(), 1u);
   EXPECT_EQ(gray_releases()[0].rule.slot_count(), 2000u);
   EXPECT_EQ(gray_releases()[0].change_request, 1u);
@@ -255,16 +255,16 @@ TEST_F(ChangeRequests, CanStartAGrayRelease) {
   run_ok(publish_gray("li", 50));
   EXPECT_EQ(gray_releases()[0].rule.slot_count(), 5000u);
   run_ok(publish("li"));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_THAT(gray_releases(), IsEmpty());
-  EXPECT_EQ(audit({.action = "gray.promote"}).size(), 1u);
+  EXPECT_EQ(audit_records({.action = "gray.promote"}).size(), 1u);
 }
 
 TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   run_ok(put("li", "a: 2\n"));
   run_ok(review("zhang", "approve"));
   run_ok(publish_gray("li", 20));
-  log::Command wider = commands.make();
+  log::Command wider = commands.make_command();
   set_address(*wider.mutable_put_gray_release()->mutable_address(), kAddress);
   wider.mutable_put_gray_release()->set_name("canary");
   wider.mutable_put_gray_release()->set_share(5000);
@@ -279,11 +279,11 @@ TEST_F(ChangeRequests, ApproveTheirGrayReleases) {
   run_ok(again);
   run_ok(review("zhang", "approve"));
   run_ok(end_gray(kAddress, true));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
   EXPECT_EQ(request().configs.at(0).release_number, 2u);
   EXPECT_EQ(request().configs.at(0).base_release, 1u);
-  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.at(0).change_request, 1u);
+  EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.at(0).change_request_id, 1u);
 }
 
 TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
@@ -294,13 +294,13 @@ TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
   start.mutable_publish_change_request()->mutable_gray()->set_steps(steps);
   run_ok(start);
 
-  log::Command fix = commands.make();
+  log::Command fix = commands.make_command();
   fix.set_emergency_reason("the shop is down");
   log::PutGrayRelease& op = *fix.mutable_put_gray_release();
   set_address(*op.mutable_address(), kAddress);
   op.set_name("canary");
   log::PublishConfigs fixed;
-  *op.mutable_content() = CommandFactory::add(fixed, kAddress, "a: 3\n");
+  *op.mutable_content() = CommandFactory::add_config(fixed, kAddress, "a: 3\n");
   run_ok(fix);
   EXPECT_TRUE(gray_releases()[0].paused) << "nobody has approved what the steps would give to more instances";
   EXPECT_THAT(gray_releases()[0].problem, HasSubstr("no approvals"));
@@ -313,7 +313,7 @@ TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
   EXPECT_FALSE(gray_releases()[0].paused);
   EXPECT_THAT(gray_releases()[0].problem, IsEmpty());
   EXPECT_EQ(gray_releases()[0].change_request, 1u);
-  log::Command step = commands.make();
+  log::Command step = commands.make_command();
   set_address(*step.mutable_step_gray_release()->mutable_address(), kAddress);
   step.mutable_step_gray_release()->set_name("canary");
   step.mutable_step_gray_release()->set_revision(gray_releases()[0].revision);
@@ -323,12 +323,12 @@ TEST_F(ChangeRequests, ApproveTheEmergencyContentOfAGrayRelease) {
 
 TEST_F(ChangeRequests, DoNotReplaceAnotherGrayReleaseWithTheSameName) {
   run_ok(require_approvals(0));
-  log::Command other = commands.make();
+  log::Command other = commands.make_command();
   log::PutGrayRelease& op = *other.mutable_put_gray_release();
   set_address(*op.mutable_address(), kAddress);
   op.set_name("canary");
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add(content, kAddress, "a: 3\n");
+  *op.mutable_content() = CommandFactory::add_config(content, kAddress, "a: 3\n");
   run_ok(other);
   run_ok(put("li", "a: 2\n"));
   EXPECT_THAT(run(publish_gray("li", 20)), IsRejected(Code::conflict));
@@ -351,18 +351,18 @@ TEST_F(ChangeRequests, NameTheirApplicationsInEachAuditRecord) {
   run_ok(publish_gray("zhang", 20));
   run_ok(review("zhang", "withdraw"));
   for (const std::string action : {"comment", "approve", "schedule", "unschedule", "gray", "withdraw"}) {
-    const auto records = audit({.action = "change_request." + action});
+    const auto records = audit_records({.action = "change_request." + action});
     ASSERT_EQ(records.size(), 1u) << action;
-    EXPECT_THAT(records[0].after, HasSubstr(R"("applications":["shop"])")) << action;
+    EXPECT_THAT(records[0].after_json, HasSubstr(R"("applications":["shop"])")) << action;
   }
 }
 
 TEST_F(ChangeRequests, PreventDeletionOfTheirEnvironment) {
   run_ok(put("li", "a: 2\n"));
-  auto remove = commands.remove(kAddress);
+  auto remove = commands.delete_config(kAddress);
   remove.set_emergency_reason("x");
   run_ok(remove);
-  auto command = commands.make();
+  auto command = commands.make_command();
   command.mutable_delete_environment()->set_name("prod");
   EXPECT_THAT(run(command), IsRejected(Code::conflict));
   run_ok(review("li", "withdraw"));
@@ -384,7 +384,7 @@ TEST_F(ChangeRequests, KeepTheRulesOfEnvironmentsAfterARestartAndARollback) {
 TEST_F(ChangeRequests, FollowFreezeTimesByTheTimeOfTheCommand) {
   auto freeze = require_approvals(0);
   const Timestamp from(std::chrono::milliseconds(kStartTimeMs + 1'000'000));
-  put_freeze(freeze, {.from = from, .until = from + std::chrono::hours(1), .reason = "Christmas"});
+  put_freeze(freeze, {.starts_at = from, .ends_at = from + std::chrono::hours(1), .reason = "Christmas"});
   run_ok(freeze);
   run_ok(commands.publish(kAddress, "a: 2\n"));
   auto later = commands.publish(kAddress, "a: 3\n");

@@ -38,8 +38,8 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
            applications.contains(scope.application) && owners.contains(scope.team);
   };
   std::set<std::string> users;
-  for (Rows rows = database.query("SELECT user, role, environment, application, team FROM role_grant"); rows.next();) {
-    const Grant grant{.role = parse_role(rows.get_view(1)).value_or(Role::viewer),
+  for (RowCursor rows = database.query("SELECT user, role, environment, application, team FROM role_grant"); rows.next();) {
+    const Grant grant{.role = parse_role(rows.get_string_view(1)).value_or(Role::viewer),
                       .scope = {.environment = rows.get_string(2), .application = rows.get_string(3), .team = rows.get_string(4)}};
     if (can_help(grant)) users.insert(rows.get_string(0));
   }
@@ -47,10 +47,10 @@ std::set<std::string> find_likely_publishers(Database& database, const StoredCha
   std::erase_if(teams, [&](const Team& team) { return std::ranges::none_of(team_member_grants(team, true), can_help); });
   if (teams.empty()) return users;
   const MembershipIndex memberships(teams);
-  for (Rows rows = database.query("SELECT name, group_names FROM user"); rows.next();) {
+  for (RowCursor rows = database.query("SELECT name, group_names FROM user"); rows.next();) {
     User user;
     user.name = rows.get_string(0);
-    user.groups = LineListCodec::parse(rows.get_view(1));
+    user.groups = LineListCodec::parse(rows.get_string_view(1));
     if (std::ranges::any_of(memberships.effective_grants(user), can_help)) users.insert(user.name);
   }
   return users;
@@ -90,7 +90,7 @@ bool can_approve(Database& database, const std::string& user, const log::ChangeR
 }
 
 EligibleApprovers collect_eligible_approvers(Database& database, const StoredChangeRequest& request,
-                                          const VisibilityFilter& visible, std::size_t limit) {
+                                          const VisibilityFilter& visibility_filter, std::size_t limit) {
   struct Part {
     std::size_t item = 0;
     ConfigAddress address;
@@ -100,7 +100,7 @@ EligibleApprovers collect_eligible_approvers(Database& database, const StoredCha
   std::vector<Part> parts;
   for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
     const ConfigAddress address = to_config_address(item.address());
-    if (!visible || visible(address)) parts.push_back({i, address, rules.get(database, address).approvals});
+    if (!visibility_filter || visibility_filter(address)) parts.push_back({i, address, rules.get_for_config(database, address).approvals});
     ++i;
   }
   const auto wants_more = [](const Part& part) { return part.missing != 0; };
@@ -203,13 +203,13 @@ std::string content_author(const ApplyContext& context, const Release& release) 
 
 ChangeRequestReview build_review(ApplyContext& context, const StoredChangeRequest& request) {
   auto approvals = valid_approvals(context.db, request.body);
-  ChangeRequestReview reviewed{.number = request.number, .content_revision = request.revision, .has_hidden_content = false, .authors = {}};
+  ChangeRequestReview reviewed{.number = request.number, .content_revision = request.revision, .has_hidden_content = false, .author_by_address = {}};
   for (std::size_t i = 0; const log::ChangeItem& item : request.body.items()) {
     reviewed.has_hidden_content = reviewed.has_hidden_content || item.hidden();
     const std::string address = to_config_address(item.address()).to_string();
-    reviewed.authors.emplace(address, item.author());
-    reviewed.sources.emplace(address, item.source());
-    reviewed.approvers.emplace(address, std::move(approvals[i++]));
+    reviewed.author_by_address.emplace(address, item.author());
+    reviewed.source_by_address.emplace(address, item.source());
+    reviewed.approvers_by_address.emplace(address, std::move(approvals[i++]));
   }
   return reviewed;
 }

@@ -29,7 +29,7 @@ ReviewerPermissions get_reviewer_permissions(Database& database, const std::stri
 bool can_approve(Database& database, const std::string& user, const log::ChangeRequest& request);
 // Who can approve the configs that are visible.
 EligibleApprovers collect_eligible_approvers(Database& database, const StoredChangeRequest& request,
-                                          const VisibilityFilter& visible, std::size_t limit);
+                                          const VisibilityFilter& visibility_filter, std::size_t limit);
 // Whether it is the user's turn. A request that was sent back waits for its authors. A config of an open one waits for
 // the named reviewers who can approve it, until they have. Without such reviewers, it waits for all who can, until it
 // has the approvals that it needs, and at least one. requires: `request` comes from fill_review(), with all its configs

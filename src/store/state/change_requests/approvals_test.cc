@@ -10,7 +10,7 @@ class ComparedContents : public ChangeRequests {
  protected:
   // Begins the encryption of secret contents. Returns the prefix that they have from then on.
   std::string encrypt() {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_keyring()->set_wrapped_keyring("keys");
     run_ok(command);
     return std::string(kEncryptedMagic);
@@ -29,7 +29,7 @@ class ComparedContents : public ChangeRequests {
 
 TEST_F(ComparedContents, DoNotConfirmAGuessOfADraft) {
   run_ok(publish_as(true, "pin: 1\n"));
-  log::Command save = commands.save_draft(kAddress, "pin: 4711\n", release(kAddress)->number);
+  log::Command save = commands.save_draft(kAddress, "pin: 4711\n", find_release(kAddress)->number);
   save.set_actor("admin");
   run_ok(save);
   const auto put_draft = [&](std::uint64_t number) {
@@ -61,13 +61,13 @@ TEST_F(ComparedContents, DoNotConfirmAGuessOfAGrayRelease) {
   const std::string encrypted = encrypt();
   run_ok(require_approvals(0));
   run_ok(publish_as(true, encrypted + "1"));
-  log::Command other = commands.make();
+  log::Command other = commands.make_command();
   other.set_actor("admin");
   log::PutGrayRelease& op = *other.mutable_put_gray_release();
   set_address(*op.mutable_address(), kAddress);
   op.set_name("canary");
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add(content, kAddress, encrypted + "4711");
+  *op.mutable_content() = CommandFactory::add_config(content, kAddress, encrypted + "4711");
   run_ok(other);
   run_ok(put("li", encrypted + "4711"));
   EXPECT_THAT(run(publish_as_canary("li", encrypted + "4711")), IsRejected(Code::conflict)) << "as for a wrong guess";
@@ -78,19 +78,19 @@ TEST_F(ComparedContents, DoNotConfirmAGuessByARollback) {
   const std::string encrypted = encrypt();
   run_ok(require_approvals(0));
   run_ok(publish_as(true, encrypted + "4711"));
-  log::Command back = commands.roll_back(kAddress, release(kAddress)->number);
+  log::Command back = commands.roll_back(kAddress, find_release(kAddress)->number);
   back.set_actor("li");
   run_ok(publish_as(true, encrypted + "2"));
-  log::Command guess = commands.make();
+  log::Command guess = commands.make_command();
   guess.set_actor("li");
   log::PutGrayRelease& op = *guess.mutable_put_gray_release();
   set_address(*op.mutable_address(), kAddress);
   op.set_name("canary");
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add(content, kAddress, encrypted + "4711");
+  *op.mutable_content() = CommandFactory::add_config(content, kAddress, encrypted + "4711");
   run_ok(guess);
   run_ok(back);
-  const ReleasePtr now = release(kAddress);
+  const ReleasePtr now = find_release(kAddress);
   EXPECT_EQ(now->gray_releases->published_content(), now->revision) << "instances are notified as for another content";
 }
 
@@ -102,8 +102,8 @@ TEST_F(ComparedContents, DoNotConfirmAGuessOfAFormerContent) {
   run_ok(publish_as_canary("admin", encrypted + "4711"));
   run_ok(put("li", encrypted + "4711", 1));
   run_ok(publish("li", encrypted + "4711"));
-  EXPECT_THAT(audit({.action = "gray.promote"}), testing::IsEmpty());
-  EXPECT_EQ(audit({.action = "gray.abandon"}).size(), 1u) << "as for another content";
+  EXPECT_THAT(audit_records({.action = "gray.promote"}), testing::IsEmpty());
+  EXPECT_EQ(audit_records({.action = "gray.abandon"}).size(), 1u) << "as for another content";
 }
 
 }  // namespace

@@ -21,13 +21,13 @@ class ChangeRequests : public StateTest {
     run_ok(require_approvals(1));
   }
   log::Command require_approvals(std::uint32_t approvals) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_environment()->set_name("prod");
     command.mutable_put_environment()->set_approvals(approvals);
     return command;
   }
   log::Command put(const std::string& actor, const std::string& content, std::uint64_t number = 0) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor(actor);
     auto& op = *command.mutable_put_change_request();
     op.set_number(number);
@@ -40,7 +40,7 @@ class ChangeRequests : public StateTest {
     return command;
   }
   log::Command review(const std::string& actor, const std::string& verdict, Revision seen = 0) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor(actor);
     auto& op = *command.mutable_review_change_request();
     op.set_number(1);
@@ -49,12 +49,12 @@ class ChangeRequests : public StateTest {
     return command;
   }
   log::Command publish(const std::string& actor, const std::string& content = "a: 2\n") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor(actor);
     auto& op = *command.mutable_publish_change_request();
     op.set_number(1);
     op.set_revision(request().revision);
-    CommandFactory::add(*op.mutable_configs(), kAddress, content);
+    CommandFactory::add_config(*op.mutable_configs(), kAddress, content);
     return command;
   }
   // Opens a change request with the same content for two configs, and has it approved.
@@ -74,7 +74,7 @@ class ChangeRequests : public StateTest {
                                  const std::string& content = "a: 2\n") {
     log::Command command = publish("li", content);
     log::PublishChangeRequest& op = *command.mutable_publish_change_request();
-    CommandFactory::add(*op.mutable_configs(), kOtherAddress, content);
+    CommandFactory::add_config(*op.mutable_configs(), kOtherAddress, content);
     op.mutable_gray()->set_name("canary");
     op.mutable_gray()->set_share(percent * 100);
     if (steps != GraySteps()) op.mutable_gray()->set_steps(serialize(steps));
@@ -90,7 +90,7 @@ class ChangeRequests : public StateTest {
   }
   // `other`: the config whose gray release changes together with it.
   log::Command end_gray(const std::string& config, bool promote, const std::string& other = "") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& op = *command.mutable_end_gray_release();
     set_address(*op.mutable_address(), config);
     op.set_name("canary");
@@ -105,7 +105,7 @@ class ChangeRequests : public StateTest {
     return command;
   }
   log::Command schedule_by(const std::string& actor) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor(actor);
     auto& op = *command.mutable_schedule_change_request();
     op.set_number(1);
@@ -115,7 +115,7 @@ class ChangeRequests : public StateTest {
   }
   // Deletes the user, and creates another user with the same name.
   void replace_user(const std::string& name) {
-    log::Command remove = commands.make();
+    log::Command remove = commands.make_command();
     remove.mutable_delete_user()->set_name(name);
     run_ok(remove);
     run_ok(commands.put_user(name));
@@ -124,7 +124,7 @@ class ChangeRequests : public StateTest {
   std::vector<GrayRelease> gray_releases(const std::string& address = kAddress) const {
     return queries.list_gray_releases(address, false, {}).value();
   }
-  static void put_freeze(log::Command& command, const Freeze& freeze) {
+  static void put_freeze(log::Command& command, const FreezeWindow& freeze) {
     state::to_proto(freeze, *command.mutable_put_environment()->add_add_freezes());
   }
   ChangeRequest request() { return queries.get_change_request(1).value(); }

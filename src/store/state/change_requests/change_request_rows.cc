@@ -38,7 +38,7 @@ ProposedConfig to_proposed_config(const log::ChangeItem& item) {
 }
 
 // Reads the row without contents.
-StoredChangeRequest read_stored(const Rows& rows) {
+StoredChangeRequest read_stored(const RowCursor& rows) {
   StoredChangeRequest found{.number = rows.get_uint(0),
                             .environment = rows.get_string(1),
                             .status = rows.get_string(2),
@@ -49,7 +49,7 @@ StoredChangeRequest read_stored(const Rows& rows) {
                             .revision = rows.get_uint(6),
                             .body = {},
                             .owner = rows.get_string(9)};
-  parse_body(rows.get_view(8), found.body);
+  parse_body(rows.get_string_view(8), found.body);
   return found;
 }
 
@@ -119,7 +119,7 @@ void replace_user_name_in_comments(Database& database, std::uint64_t number, con
 }  // namespace
 
 std::optional<StoredChangeRequest> find_change_request_body(Database& database, std::uint64_t number) {
-  Rows rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
+  RowCursor rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
   if (!rows.next()) return std::nullopt;
   return read_stored(rows);
 }
@@ -143,23 +143,23 @@ void write_change_request(Database& database, StoredChangeRequest& request) {
 
 std::uint64_t read_proposed_content_size(Database& database, std::uint64_t number, const std::string& address) {
   // length() does not read the content.
-  Rows rows = database.query("SELECT length(content) FROM change_content WHERE request = ? AND key = ?", number, address);
+  RowCursor rows = database.query("SELECT length(content) FROM change_content WHERE request = ? AND key = ?", number, address);
   return rows.next() ? rows.get_uint(0) : 0;
 }
 
 std::map<std::uint32_t, log::ChangeRequest::Event> find_stored_events(Database& database, std::uint64_t number) {
   std::map<std::uint32_t, log::ChangeRequest::Event> events;
-  for (Rows rows = database.query("SELECT sequence, event FROM change_event WHERE request = ?", number); rows.next();)
-    parse_body(rows.get_view(1), events[static_cast<std::uint32_t>(rows.get_uint(0))]);
+  for (RowCursor rows = database.query("SELECT sequence, event FROM change_event WHERE request = ?", number); rows.next();)
+    parse_body(rows.get_string_view(1), events[static_cast<std::uint32_t>(rows.get_uint(0))]);
   return events;
 }
 
 std::optional<log::ChangeRequest::Event> find_stored_event(Database& database, std::uint64_t number, std::uint32_t id) {
-  Rows rows =
+  RowCursor rows =
       database.query("SELECT event FROM change_event WHERE request = ? AND sequence = ?", number, std::uint64_t{id});
   if (!rows.next()) return std::nullopt;
   log::ChangeRequest::Event event;
-  parse_body(rows.get_view(0), event);
+  parse_body(rows.get_string_view(0), event);
   return event;
 }
 
@@ -204,7 +204,7 @@ std::string format_event_details(const StoredChangeRequest& request, boost::json
 std::string format_comment_details(const StoredChangeRequest& request, boost::json::object details) {
   if (!details.contains("key")) return format_event_details(request, std::move(details));
   const std::string address{std::string_view(details.at("key").as_string())};
-  details["applications"].emplace_array().emplace_back(std::string(split_address(address).application));
+  details["applications"].emplace_array().emplace_back(std::string(split_config_address(address).application));
   return to_json_string(details);
 }
 
@@ -221,7 +221,7 @@ namespace {
 // At least the open ones that name this user or access key. It parses few others.
 std::vector<StoredChangeRequest> find_open_requests_naming(Database& database, const std::string& actor) {
   std::vector<StoredChangeRequest> open;
-  Rows rows =
+  RowCursor rows =
       database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
                      " FROM change_request INDEXED BY change_request_open WHERE status IN ('open', 'sent_back') "
                      "AND (?1 IN (author, owner) OR instr(body, CAST(?1 AS BLOB))) ORDER BY number",
@@ -241,7 +241,7 @@ void detach_deleted_user(ApplyContext& context, const std::string& user) {
   context.db.execute("UPDATE subscription SET owner = ? WHERE owner = ?", released, user);
   context.db.execute("UPDATE gray_release SET steps_by = ? WHERE steps_by = ?", released, user);
   std::vector<std::uint64_t> with_comments;
-  for (Rows rows =
+  for (RowCursor rows =
            context.db.query("SELECT DISTINCT request FROM change_request r INDEXED BY change_request_open "
                             "CROSS JOIN change_event e ON e.request = r.number WHERE status IN ('open', 'sent_back') "
                             "AND instr(e.event, CAST(? AS BLOB))",
@@ -257,7 +257,7 @@ void detach_deleted_user(ApplyContext& context, const std::string& user) {
 
 std::vector<StoredChangeRequest> find_open_requests(Database& database) {
   std::vector<StoredChangeRequest> open;
-  Rows rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
+  RowCursor rows = database.query("SELECT " CC_CHANGE_REQUEST_COLUMNS
                              " FROM change_request WHERE status IN ('open', 'sent_back') ORDER BY number");
   while (rows.next())
     open.push_back(read_stored(rows));
@@ -327,7 +327,7 @@ ChangeItemRefs find_up_to_date_items(ApplyContext& context) {
     for (const log::ChangeItem& item : request.body.items()) {
       std::string address = to_config_address(item.address()).to_string();
       const auto latest = find_latest_release(context, address);
-      if (is_live(latest) && latest->revision == item.base_revision())
+      if (is_published(latest) && latest->revision == item.base_revision())
         current.emplace(request.number, std::move(address));
     }
   }
@@ -349,21 +349,21 @@ void rebase_items(ApplyContext& context, const ChangeItemRefs& contents) {
   }
 }
 
-log::ChangeRequest read_change_request_body(const Rows& rows) {
+log::ChangeRequest read_change_request_body(const RowCursor& rows) {
   log::ChangeRequest body;
-  parse_body(rows.get_view(8), body);
+  parse_body(rows.get_string_view(8), body);
   return body;
 }
 
-ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& body) {
+ChangeRequest read_change_request(const RowCursor& rows, const log::ChangeRequest& body) {
   ChangeRequest request{.number = rows.get_uint(0),
                         .environment = rows.get_string(1),
                         .title = body.title(),
                         .description = body.description(),
                         .status = rows.get_string(2),
                         .author = rows.get_string(3),
-                        .created_at = rows.get_time(4),
-                        .updated_at = rows.get_time(5),
+                        .created_at = rows.get_timestamp(4),
+                        .updated_at = rows.get_timestamp(5),
                         .revision = rows.get_uint(6),
                         .configs = {},
                         .authors = {body.authors().begin(), body.authors().end()},
@@ -372,7 +372,7 @@ ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& bo
                         .reviewers = {body.reviewers().begin(), body.reviewers().end()},
                         .published_revision = body.published_revision()};
   if (rows.get_int(7) != 0) {
-    request.publish_at = rows.get_time(7);
+    request.publish_at = rows.get_timestamp(7);
     request.scheduled_by = body.scheduled_by();
   }
   for (const log::ChangeItem& item : body.items())
@@ -409,7 +409,7 @@ void fill_review(Database& database, ChangeRulesCache& rules, const log::ChangeR
   std::set<std::string> counted;
   for (std::size_t i = 0; ProposedConfig & config : out.configs) {
     config.approvals = std::move(approvals[i++]);
-    config.approvals_needed = rules.get(database, config.address).approvals;
+    config.approvals_needed = rules.get_for_config(database, config.address).approvals;
     counted.insert(config.approvals.begin(), config.approvals.end());
     out.approvals_needed = std::max(out.approvals_needed, config.approvals_needed);
     const auto count = static_cast<std::uint32_t>(config.approvals.size());
@@ -420,7 +420,7 @@ void fill_review(Database& database, ChangeRulesCache& rules, const log::ChangeR
   std::erase_if(out.reviewers, [&](const std::string& user) { return !can_approve(database, user, body); });
   for (const std::string& user : std::exchange(out.approvals, {}))
     (counted.contains(user) ? out.approvals : out.ignored_approvals).push_back(user);
-  for (Rows gray =
+  for (RowCursor gray =
            database.query("SELECT DISTINCT name FROM gray_release WHERE change_request = ? ORDER BY name", out.number);
        gray.next();)
     out.gray_names.push_back(gray.get_string(0));
@@ -431,7 +431,7 @@ void fill_contents(Database& database, const std::function<bool(const ConfigAddr
     const std::string address = config.address.to_string();
     config.size = read_proposed_content_size(database, out.number, address);
     if (config.size == 0 || (filter && !filter(config.address))) continue;
-    Rows rows = database.query("SELECT content FROM change_content WHERE request = ? AND key = ?", out.number, address);
+    RowCursor rows = database.query("SELECT content FROM change_content WHERE request = ? AND key = ?", out.number, address);
     if (rows.next()) config.content = rows.get_string(0);
   }
 }

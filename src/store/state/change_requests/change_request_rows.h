@@ -95,8 +95,8 @@ void rebase_items(ApplyContext& context, const ChangeItemRefs& contents);
 
 #define CC_CHANGE_REQUEST_COLUMNS "number, environment, status, author, created, updated, revision, due, body, owner"
 // Reads a change request without contents and events, with all approvals.
-log::ChangeRequest read_change_request_body(const Rows& rows);
-ChangeRequest read_change_request(const Rows& rows, const log::ChangeRequest& body);
+log::ChangeRequest read_change_request_body(const RowCursor& rows);
+ChangeRequest read_change_request(const RowCursor& rows, const log::ChangeRequest& body);
 // Adds the approvals that each config has and needs. Of an open change request, it also divides the approvals into
 // valid and invalid ones, removes the reviewers who cannot approve, and adds the gray releases.
 void fill_review(Database& database, ChangeRulesCache& rules, const log::ChangeRequest& body, ChangeRequest& out);

@@ -47,7 +47,7 @@ Result<> resolve_thread(ApplyContext& context, StoredChangeRequest& request, con
   context.outcome.set_id(std::to_string(request.number));
   const bool resolves = op.verdict() == "resolve";
   if (resolves != first.resolved_by().empty()) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   first.set_resolved_by(resolves ? context.command.actor() : std::string());

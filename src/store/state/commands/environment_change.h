@@ -10,7 +10,7 @@ class PutEnvironment;
 namespace cc::state {
 
 // Requires: the change is checked, and its weekly freeze times have their offsets.
-void to_proto(const EnvironmentChange& change, log::PutEnvironment& out);
+void to_proto(const EnvironmentUpdate& change, log::PutEnvironment& out);
 // The environment with the command's values, except for its freeze times, which depend on the time.
 Environment merge_environment_change(const log::PutEnvironment& op, Environment environment);
 

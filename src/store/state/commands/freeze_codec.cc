@@ -5,38 +5,38 @@
 
 namespace cc::state {
 
-Freeze from_proto(const log::Freeze& stored) {
-  Freeze freeze{.from = from_unix_ms(stored.start_ms()), .until = from_unix_ms(stored.end_ms()), .reason = stored.reason()};
-  if (!stored.has_weekly()) return freeze;
+FreezeWindow from_proto(const log::Freeze& proto) {
+  FreezeWindow freeze{.starts_at = from_unix_ms(proto.start_ms()), .ends_at = from_unix_ms(proto.end_ms()), .reason = proto.reason()};
+  if (!proto.has_weekly()) return freeze;
   WeeklyRange& weekly = freeze.weekly.emplace();
-  weekly.from = std::chrono::minutes(stored.weekly().start_minute());
-  weekly.until = std::chrono::minutes(stored.weekly().end_minute());
-  weekly.zone = stored.weekly().zone();
-  for (const auto& offset : stored.weekly().offsets())
-    weekly.offsets.push_back({.starts_at = from_unix_ms(offset.start_ms()), .offset = std::chrono::seconds(offset.seconds())});
+  weekly.start = std::chrono::minutes(proto.weekly().start_minute());
+  weekly.end = std::chrono::minutes(proto.weekly().end_minute());
+  weekly.time_zone = proto.weekly().zone();
+  for (const auto& offset : proto.weekly().offsets())
+    weekly.utc_offsets.push_back({.starts_at = from_unix_ms(offset.start_ms()), .offset = std::chrono::seconds(offset.seconds())});
   return freeze;
 }
 
-void to_proto(const Freeze& freeze, log::Freeze& out) {
+void to_proto(const FreezeWindow& freeze, log::Freeze& out) {
   out.set_reason(freeze.reason);
   if (!freeze.weekly) {
-    out.set_start_ms(to_unix_ms(freeze.from));
-    out.set_end_ms(to_unix_ms(freeze.until));
+    out.set_start_ms(to_unix_ms(freeze.starts_at));
+    out.set_end_ms(to_unix_ms(freeze.ends_at));
     return;
   }
   log::Freeze::Weekly& weekly = *out.mutable_weekly();
-  weekly.set_start_minute(static_cast<std::uint32_t>(freeze.weekly->from.count()));
-  weekly.set_end_minute(static_cast<std::uint32_t>(freeze.weekly->until.count()));
-  weekly.set_zone(freeze.weekly->zone);
-  for (const UtcOffset& offset : freeze.weekly->offsets) {
+  weekly.set_start_minute(static_cast<std::uint32_t>(freeze.weekly->start.count()));
+  weekly.set_end_minute(static_cast<std::uint32_t>(freeze.weekly->end.count()));
+  weekly.set_zone(freeze.weekly->time_zone);
+  for (const UtcOffset& offset : freeze.weekly->utc_offsets) {
     auto& item = *weekly.add_offsets();
     item.set_start_ms(to_unix_ms(offset.starts_at));
     item.set_seconds(static_cast<std::int32_t>(offset.offset.count()));
   }
 }
 
-std::vector<Freeze> decode_freezes(std::string_view bytes) {
-  std::vector<Freeze> freezes;
+std::vector<FreezeWindow> decode_freezes(std::string_view bytes) {
+  std::vector<FreezeWindow> freezes;
   log::FreezeList stored;
   if (bytes.empty() || !stored.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return freezes;
   for (const log::Freeze& entry : stored.items())
@@ -44,9 +44,9 @@ std::vector<Freeze> decode_freezes(std::string_view bytes) {
   return freezes;
 }
 
-std::string encode_freezes(const std::vector<Freeze>& freezes) {
+std::string encode_freezes(const std::vector<FreezeWindow>& freezes) {
   log::FreezeList stored;
-  for (const Freeze& entry : freezes)
+  for (const FreezeWindow& entry : freezes)
     to_proto(entry, *stored.add_items());
   return stored.SerializeAsString();
 }

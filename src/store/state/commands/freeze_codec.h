@@ -13,10 +13,10 @@ class Freeze;
 
 namespace cc::state {
 
-Freeze from_proto(const log::Freeze& stored);
-void to_proto(const Freeze& freeze, log::Freeze& out);
+FreezeWindow from_proto(const log::Freeze& proto);
+void to_proto(const FreezeWindow& freeze, log::Freeze& out);
 // A serialized log::Freezes, as stored in the table `environment`.
-std::vector<Freeze> decode_freezes(std::string_view bytes);
-std::string encode_freezes(const std::vector<Freeze>& freezes);
+std::vector<FreezeWindow> decode_freezes(std::string_view bytes);
+std::string encode_freezes(const std::vector<FreezeWindow>& freezes);
 
 }  // namespace cc::state

@@ -15,7 +15,7 @@ Scope scope_from_proto(const log::Scope& scope) {
   return {.environment = scope.environment(), .application = scope.application(), .team = scope.team()};
 }
 
-std::string describe_grant(const Grant& grant) {
+std::string grant_to_audit_json(const Grant& grant) {
   boost::json::object object{{"role", to_string(grant.role)},
                              {"environment", grant.scope.environment},
                              {"application", grant.scope.application}};
@@ -23,7 +23,7 @@ std::string describe_grant(const Grant& grant) {
   return to_json_string(object);
 }
 
-Result<> require_scope(ApplyContext& context, const Scope& scope) {
+Result<> require_scope_exists(ApplyContext& context, const Scope& scope) {
   if (!scope.environment.empty()) TRYV(require_environment(context, scope.environment));
   if (!scope.team.empty()) TRYV(require_team(context, scope.team));
   return {};

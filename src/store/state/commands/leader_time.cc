@@ -40,7 +40,7 @@ std::optional<Timestamp> peek_command_time(std::string_view command) {
 
 }  // namespace
 
-std::optional<std::string> correct_command_time(std::string_view command, Timestamp now) {
+std::optional<std::string> restamp_command_if_skewed(std::string_view command, Timestamp now) {
   const auto time = peek_command_time(command);
   if (!time || (*time >= now - kMaxClockSkew && *time <= now + kMaxClockSkew)) return std::nullopt;
   // If a field occurs twice, the last one counts.

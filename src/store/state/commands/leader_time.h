@@ -11,6 +11,6 @@ namespace cc::state {
 
 // The command with the time `now`, if its own time differs by more than a second. Nothing if that is right, or if the
 // bytes are no command. Reads only the beginning of the command.
-std::optional<std::string> correct_command_time(std::string_view command, Timestamp now);
+std::optional<std::string> restamp_command_if_skewed(std::string_view command, Timestamp now);
 
 }  // namespace cc::state

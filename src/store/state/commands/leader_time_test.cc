@@ -15,7 +15,7 @@ class LeaderTimeTest : public testing::Test {
   static log::Command in_log(const log::Command& command, Timestamp now) {
     const std::string bytes = command.SerializeAsString();
     log::Command result;
-    EXPECT_TRUE(result.ParseFromString(correct_command_time(bytes, now).value_or(bytes)));
+    EXPECT_TRUE(result.ParseFromString(restamp_command_if_skewed(bytes, now).value_or(bytes)));
     return result;
   }
 
@@ -38,13 +38,13 @@ TEST_F(LeaderTimeTest, ReplacesAWrongTimeAndNothingElse) {
 
 TEST_F(LeaderTimeTest, KeepsATimeThatIsRight) {
   for (const std::chrono::milliseconds late : {-1000ms, 0ms, 1000ms})
-    EXPECT_FALSE(correct_command_time(command.SerializeAsString(), time + late));
+    EXPECT_FALSE(restamp_command_if_skewed(command.SerializeAsString(), time + late));
 }
 
 TEST_F(LeaderTimeTest, LeavesOtherBytesAlone) {
   for (const std::string_view bytes :
        {"", "\n", "\n\xff\xff", "\x10", "\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01", "none"})
-    EXPECT_FALSE(correct_command_time(bytes, time));
+    EXPECT_FALSE(restamp_command_if_skewed(bytes, time));
 }
 
 }  // namespace

@@ -28,19 +28,19 @@ bool can_happen_at_observer(const log::RecordAudit::Record& record) {
 }
 
 // It is not refused, because a voter that was demoted may still have true records of this kind.
-void mark_unconfirmed(log::RecordAudit::Record& record, std::string_view observer) {
+void mark_unconfirmed(log::RecordAudit::Record& record, std::string_view observer_id) {
   record.set_message(fmt::format("not confirmed by a voter: {} {}: {}. {}", record.actor(), record.action(),
                                  record.outcome(), record.message()));
-  record.set_actor(fmt::format("node:{}", observer));
+  record.set_actor(fmt::format("node:{}", observer_id));
   record.set_action(std::string(to_string(AuditAction::audit_record)));
   record.set_outcome("done");
 }
 
 }  // namespace
 
-std::string encode_proposer(std::string_view node) {
+std::string encode_proposer_suffix(std::string_view node_id) {
   log::Command stamp;
-  stamp.set_proposer(std::string(node));
+  stamp.set_proposer(std::string(node_id));
   return stamp.SerializeAsString();
 }
 
@@ -49,7 +49,7 @@ std::string format_audit_node(const log::Command& command, std::string_view forw
   return forwarded_by.empty() ? command.proposer() : fmt::format("{} for {}", command.proposer(), forwarded_by);
 }
 
-Result<std::string> sanitize_observer_command(std::string_view command, std::string_view observer, Timestamp now) {
+Result<std::string> sanitize_observer_command(std::string_view command, std::string_view observer_id, Timestamp now) {
   log::Command sent;
   if (!sent.ParseFromArray(command.data(), static_cast<int>(command.size())) || !sent.has_record_audit() ||
       !sent.record_audit().unlocked_user().empty() || sent.record_audit().records_size() > kMaxObserverRecords)
@@ -60,10 +60,10 @@ Result<std::string> sanitize_observer_command(std::string_view command, std::str
   log::Command accepted;
   accepted.set_request_id(name(sent.request_id()));
   // Otherwise it could use up the key of another node's command.
-  accepted.set_idempotency_key(fmt::format("{} {}", observer, accepted.request_id()));
+  accepted.set_idempotency_key(fmt::format("{} {}", observer_id, accepted.request_id()));
   accepted.set_time_ms(now.time_since_epoch().count());
   accepted.set_actor("system");
-  accepted.set_proposer(std::string(observer));
+  accepted.set_proposer(std::string(observer_id));
   *accepted.mutable_record_audit() = std::move(*sent.mutable_record_audit());
   accepted.mutable_record_audit()->set_journal(name(accepted.record_audit().journal()));
   for (log::RecordAudit::Record& record : *accepted.mutable_record_audit()->mutable_records()) {
@@ -74,8 +74,8 @@ Result<std::string> sanitize_observer_command(std::string_view command, std::str
     record.set_number(std::min<std::uint64_t>(record.number(), kMax));
     record.set_release_number(std::min<std::uint64_t>(record.release_number(), kMax));
     // It must not push out the records that other nodes have made of this owner.
-    record.set_owner(fmt::format("{} at {}", name(record.owner().empty() ? record.actor() : record.owner()), observer));
-    if (!can_happen_at_observer(record)) mark_unconfirmed(record, observer);
+    record.set_owner(fmt::format("{} at {}", name(record.owner().empty() ? record.actor() : record.owner()), observer_id));
+    if (!can_happen_at_observer(record)) mark_unconfirmed(record, observer_id);
   }
   return accepted.SerializeAsString();
 }

@@ -82,7 +82,7 @@ TEST(ObserverCommands, ReportChangesAndLoginsOnlyInTheNameOfTheObserver) {
 
 TEST(NodeOfACommand, IsItsLastStampAndTheObserverThatForwardedIt) {
   log::Command command;
-  ASSERT_TRUE(command.ParseFromString(encode_proposer("2") + encode_proposer("1")));
+  ASSERT_TRUE(command.ParseFromString(encode_proposer_suffix("2") + encode_proposer_suffix("1")));
   EXPECT_EQ(format_audit_node(command), "1");
   EXPECT_EQ(format_audit_node(command, "far"), "1 for far");
 }

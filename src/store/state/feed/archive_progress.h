@@ -8,10 +8,10 @@ namespace cc::state {
 
 struct ArchiveProgress {
   bool enabled = false;
-  std::uint64_t release_id = 0, audit_id = 0;
+  std::uint64_t last_release_id = 0, last_audit_id = 0;
   // Rows up to these ids may be removed.
-  std::uint64_t max_purgeable_release_id() const { return enabled ? release_id : kMaxId; }
-  std::uint64_t max_purgeable_audit_id() const { return enabled ? audit_id : kMaxId; }
+  std::uint64_t max_purgeable_release_id() const { return enabled ? last_release_id : kMaxId; }
+  std::uint64_t max_purgeable_audit_id() const { return enabled ? last_audit_id : kMaxId; }
 
   bool operator==(const ArchiveProgress&) const = default;
 

@@ -22,9 +22,9 @@ struct FeedPosition {
   bool operator==(const FeedPosition&) const = default;
 };
 
-// Whether `a` lacks a release or an audit record that `b` has.
-inline bool is_behind(const FeedPosition& a, const FeedPosition& b) {
-  return a.release_id < b.release_id || a.audit_id < b.audit_id;
+// Whether `position` lacks a release or an audit record that `other` has.
+inline bool is_behind(const FeedPosition& position, const FeedPosition& other) {
+  return position.release_id < other.release_id || position.audit_id < other.audit_id;
 }
 
 struct FeedRelease {
@@ -47,7 +47,7 @@ struct ConfigHierarchy {
 };
 
 struct FeedReadOptions {
-  std::size_t max_releases = 2000, max_audits = 4000;
+  std::size_t max_releases = 2000, max_audit_records = 4000;
   std::uint64_t max_bytes = 8 << 20;  // size of the contents; at least one release is read, whatever its size
   bool include_hierarchy = false;         // also returns the hierarchy if it has not changed
   bool include_gray_contents = false;
@@ -56,17 +56,17 @@ struct FeedReadOptions {
 // All data is from one committed state.
 struct FeedBatch {
   std::vector<FeedRelease> releases;
-  std::vector<AuditRecord> audits;
-  // If the limits ask for them: those that have begun or ended with `audits`, each once.
+  std::vector<AuditRecord> audit_records;
+  // If the limits ask for them: those that have begun or ended with `audit_records`, each once.
   std::vector<FeedGrayContent> gray_contents{};
   std::optional<ConfigHierarchy> hierarchy;  // complete; set if the batch may have changed it
   FeedPosition end_position;                        // the last position in this batch
-  FeedPosition head;                       // `after` may be greater: other history, or this node is behind
+  FeedPosition head_position;                       // `after` may be greater: other history, or this node is behind
   std::string cluster_id;
   Revision revision = 0;        // all changes up to this revision have been read
-  FeedPosition archived;        // the position of the archive; this node has deleted no later rows
-  std::uint64_t purged_release_id = 0;  // tombstones up to this release may be missing: store/state/purge_watermark.h
-  bool is_caught_up() const { return end_position.release_id >= head.release_id && end_position.audit_id >= head.audit_id; }
+  FeedPosition archive_position;        // the position of the archive; this node has deleted no later rows
+  std::uint64_t last_purged_release_id = 0;  // tombstones up to this release may be missing: store/state/purge_watermark.h
+  bool is_caught_up() const { return end_position.release_id >= head_position.release_id && end_position.audit_id >= head_position.audit_id; }
 };
 
 // The newest positions, from one committed state.
@@ -74,22 +74,22 @@ struct FeedHead {
   FeedPosition position;
   std::string cluster_id;  // empty until the cluster is initialised
   Revision revision = 0;
-  FeedPosition archived;  // see FeedBatch
+  FeedPosition archive_position;  // see FeedBatch
 };
 
 class ChangeFeed {
  public:
-  explicit ChangeFeed(Path file);  // `file` is the state file
+  explicit ChangeFeed(Path state_file);  // `state_file` is the state file
   ~ChangeFeed();
 
   // The next batch after `after`. Does not wait for new commits. `timeout` at the deadline. One thread at a time.
-  Result<FeedBatch> read(const FeedPosition& after, const FeedReadOptions& limits, const Deadline& deadline) const;
+  Result<FeedBatch> read_batch(const FeedPosition& after, const FeedReadOptions& options, const Deadline& deadline) const;
 
   Result<FeedHead> read_head(const Deadline& deadline) const;
 
   // Calls `visitor` for every published config, and returns the position of that state. One committed state is held during
   // the call; an error of `visitor` ends it.
-  Result<FeedPosition> for_each_published(const std::function<Result<>(FeedRelease)>& visitor, const Deadline& deadline) const;
+  Result<FeedPosition> for_each_published_config(const std::function<Result<>(FeedRelease)>& visitor, const Deadline& deadline) const;
 
  private:
   struct Impl;

@@ -14,10 +14,10 @@ using testing::SizeIs;
 
 class Feeds : public StateTest {
  protected:
-  explicit Feeds(Options options = {}) : StateTest(options) {}
+  explicit Feeds(StateOptions options = {}) : StateTest(options) {}
 
   FeedBatch read(const FeedPosition& after = {}, const FeedReadOptions& limits = {}) {
-    auto batch = feed.read(after, limits, {});
+    auto batch = feed.read_batch(after, limits, {});
     EXPECT_TRUE(batch) << batch.error().message;
     return batch.value_or(FeedBatch());
   }
@@ -29,18 +29,18 @@ class Feeds : public StateTest {
   }
   static std::vector<std::uint64_t> ids(const FeedBatch& batch) {
     std::vector<std::uint64_t> found;
-    for (const AuditRecord& record : batch.audits)
+    for (const AuditRecord& record : batch.audit_records)
       found.push_back(record.id);
     return found;
   }
   static std::string actions(const FeedBatch& batch) {
     std::string found;
-    for (const AuditRecord& record : batch.audits)
+    for (const AuditRecord& record : batch.audit_records)
       found += record.action + " ";
     return found;
   }
   void attempt() {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& record = *command.mutable_record_audit()->add_records();
     record.set_action("login");
     record.set_outcome("unauthenticated");
@@ -67,7 +67,7 @@ TEST_F(Feeds, MarkImportedHistoryAndGiveTheTimeOfItsCommit) {
   EXPECT_TRUE(batch.releases[0].history_only);
   EXPECT_FALSE(batch.releases[1].history_only);
   for (const FeedRelease& entry : batch.releases) {
-    EXPECT_EQ(entry.release->time.time_since_epoch().count(), 1);
+    EXPECT_EQ(entry.release->published_at.time_since_epoch().count(), 1);
     EXPECT_EQ(entry.committed_at.time_since_epoch().count(), command.time_ms());
   }
 }
@@ -77,11 +77,11 @@ TEST_F(Feeds, ReturnReleasesAndAuditRecordsInCommitOrder) {
   attempt();
   run_ok(commands.publish(kOtherAddress, "b: 1\n"));
   run_ok(commands.publish(kAddress, "a: 2\n"));
-  run_ok(commands.remove(kOtherAddress));
+  run_ok(commands.delete_config(kOtherAddress));
   const auto batch = read();
   EXPECT_THAT(contents(batch), ElementsAre("a: 1\n", "b: 1\n", "a: 2\n", "(deleted)"));
   EXPECT_EQ(batch.releases.back().release->address_text, kOtherAddress);
-  std::vector<std::uint64_t> numbers(batch.audits.size());
+  std::vector<std::uint64_t> numbers(batch.audit_records.size());
   std::iota(numbers.begin(), numbers.end(), 1);
   EXPECT_EQ(ids(batch), numbers);
   EXPECT_EQ(actions(batch),
@@ -99,20 +99,20 @@ TEST_F(Feeds, ContinueAtTheirPosition) {
   run_ok(commands.publish(kAddress, "a: 2\n"));
   const auto second = read(first.end_position);
   EXPECT_THAT(contents(second), ElementsAre("a: 2\n"));
-  EXPECT_THAT(second.audits, SizeIs(1));
+  EXPECT_THAT(second.audit_records, SizeIs(1));
 }
 
 TEST_F(Feeds, ReturnOnlyCommittedChanges) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto before = read();
   apply(commands.publish(kAddress, "a: 2\n"));
-  EXPECT_EQ(read(before.end_position).head, before.head);
+  EXPECT_EQ(read(before.end_position).head_position, before.head_position);
 }
 
 TEST_F(Feeds, LimitTheSizeAndReportTheLastCompleteRevision) {
-  log::Command both = commands.make();
-  CommandFactory::add(*both.mutable_publish_configs(), kAddress, "a: 1\n");
-  CommandFactory::add(*both.mutable_publish_configs(), kOtherAddress, "b: 1\n");
+  log::Command both = commands.make_command();
+  CommandFactory::add_config(*both.mutable_publish_configs(), kAddress, "a: 1\n");
+  CommandFactory::add_config(*both.mutable_publish_configs(), kOtherAddress, "b: 1\n");
   const auto shared_revision = run_ok(both).revision();
   run_ok(commands.publish(kAddress, "a: 2\n"));
 
@@ -125,7 +125,7 @@ TEST_F(Feeds, LimitTheSizeAndReportTheLastCompleteRevision) {
   EXPECT_THAT(contents(rest), ElementsAre("b: 1\n"));
   EXPECT_EQ(rest.revision, shared_revision - 1) << "more might be of the same revision";
   EXPECT_TRUE(read(rest.end_position, {.max_releases = 1}).is_caught_up());
-  EXPECT_EQ(read({}, {.max_audits = 1}).revision, 0u) << "more may be of the first revision";
+  EXPECT_EQ(read({}, {.max_audit_records = 1}).revision, 0u) << "more may be of the first revision";
 }
 
 TEST_F(Feeds, ReturnAllPlacesIfSomeMayHaveChanged) {
@@ -151,9 +151,9 @@ TEST_F(Feeds, ReturnPublishedConfigs) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   run_ok(commands.publish(kOtherAddress, "b: 1\n"));
   run_ok(commands.publish(kAddress, "a: 2\n"));
-  run_ok(commands.remove(kOtherAddress));
+  run_ok(commands.delete_config(kOtherAddress));
   std::vector<std::string> found;
-  const auto end_position = feed.for_each_published(
+  const auto end_position = feed.for_each_published_config(
       [&](const FeedRelease& entry) -> Result<> {
         found.push_back(entry.release->content.unchecked_bytes());
         return {};
@@ -161,7 +161,7 @@ TEST_F(Feeds, ReturnPublishedConfigs) {
       {});
   ASSERT_TRUE(end_position);
   EXPECT_THAT(found, ElementsAre("a: 2\n"));
-  EXPECT_EQ(*end_position, read().head);
+  EXPECT_EQ(*end_position, read().head_position);
 }
 
 class TruncatedFeeds : public Feeds {

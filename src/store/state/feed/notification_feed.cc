@@ -25,45 +25,45 @@ struct NotificationFeed::Impl {
   ReaderPool connections;
 };
 
-NotificationFeed::NotificationFeed(Path file, std::size_t max_connections)
-    : impl_(std::make_unique<Impl>(std::move(file), max_connections)) {}
+NotificationFeed::NotificationFeed(Path state_file, std::size_t max_connections)
+    : impl_(std::make_unique<Impl>(std::move(state_file), max_connections)) {}
 NotificationFeed::~NotificationFeed() = default;
 
-Result<NotificationFeed::Generation> NotificationFeed::generation(const Deadline& deadline) const {
-  return impl_->query(deadline, [](Database& db) -> Result<Generation> {
-    Rows rows = db.query("SELECT count(*), ifnull(max(revision), 0) FROM subscription");
-    if (!rows.next()) return Generation{};
-    return Generation{.count = rows.get_uint(0), .revision = rows.get_uint(1)};
+Result<NotificationFeed::SubscriptionsGeneration> NotificationFeed::read_subscriptions_generation(const Deadline& deadline) const {
+  return impl_->query(deadline, [](Database& db) -> Result<SubscriptionsGeneration> {
+    RowCursor rows = db.query("SELECT count(*), ifnull(max(revision), 0) FROM subscription");
+    if (!rows.next()) return SubscriptionsGeneration{};
+    return SubscriptionsGeneration{.subscription_count = rows.get_uint(0), .revision = rows.get_uint(1)};
   });
 }
 
 Result<std::vector<Subscription>> NotificationFeed::list_subscriptions(const Deadline& deadline) const {
   return impl_->query(deadline, [](Database& db) -> Result<std::vector<Subscription>> {
     std::vector<Subscription> found;
-    Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription ORDER BY name");
+    RowCursor rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription ORDER BY name");
     while (rows.next())
       found.push_back(read_subscription(db, rows));
     return found;
   });
 }
 
-Result<std::vector<Delivery>> NotificationFeed::list_pending_deliveries(const std::string& subscription, const Deadline& deadline) const {
-  return impl_->query(deadline, [&](Database& db) -> Result<std::vector<Delivery>> {
-    std::vector<Delivery> found;
-    Rows rows = db.query("SELECT " CC_DELIVERY_COLUMNS
+Result<std::vector<NotificationDelivery>> NotificationFeed::list_pending_deliveries(const std::string& subscription_name, const Deadline& deadline) const {
+  return impl_->query(deadline, [&](Database& db) -> Result<std::vector<NotificationDelivery>> {
+    std::vector<NotificationDelivery> found;
+    RowCursor rows = db.query("SELECT " CC_DELIVERY_COLUMNS
                          " FROM delivery WHERE subscription = ? AND state = 'waiting' ORDER BY first",
-                         subscription);
+                         subscription_name);
     while (rows.next())
       found.push_back(read_delivery(rows));
     return found;
   });
 }
 
-Result<NotificationFeed::AuditBatch> NotificationFeed::read_changes(std::uint64_t after_id, std::size_t limit,
+Result<NotificationFeed::AuditBatch> NotificationFeed::read_audit_batch(std::uint64_t after_id, std::size_t limit,
                                                             const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<AuditBatch> {
     AuditBatch changes{.last_id = after_id};
-    Rows rows = db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after_id, limit);
+    RowCursor rows = db.query("SELECT " CC_AUDIT_COLUMNS " FROM audit WHERE id > ? ORDER BY id LIMIT ?", after_id, limit);
     while (rows.next())
       changes.records.push_back(kAuditTable.read(rows));
     if (!changes.records.empty()) changes.last_id = changes.records.back().id;
@@ -72,7 +72,7 @@ Result<NotificationFeed::AuditBatch> NotificationFeed::read_changes(std::uint64_
   });
 }
 
-Result<std::uint64_t> NotificationFeed::latest_audit_id(const Deadline& deadline) const {
+Result<std::uint64_t> NotificationFeed::read_latest_audit_id(const Deadline& deadline) const {
   return impl_->query(deadline,
                       [](Database& db) -> Result<std::uint64_t> { return db.query_uint("SELECT max(id) FROM audit"); });
 }
@@ -86,7 +86,7 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
                                                                        const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<ConfigChange> {
     ConfigChange change;
-    Rows rows = select_releases<
+    RowCursor rows = select_releases<
         ", newest.secret FROM config c JOIN release ON release.config = c.number JOIN release newest ON newest.id = "
         "c.release WHERE c.key = ? AND release.revision <= ? ORDER BY release.version DESC, release.id DESC LIMIT 2">(
         db, address, revision);
@@ -106,7 +106,7 @@ Result<NotificationFeed::ConfigChange> NotificationFeed::get_config_change(const
 Result<std::optional<ChangeRequest>> NotificationFeed::find_change_request(std::uint64_t number,
                                                                       const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::optional<ChangeRequest>> {
-    Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
+    RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request WHERE number = ?", number);
     if (!rows.next()) return std::nullopt;
     return read_change_request(rows, read_change_request_body(rows));
   });
@@ -115,7 +115,7 @@ Result<std::optional<ChangeRequest>> NotificationFeed::find_change_request(std::
 Result<std::string> NotificationFeed::get_proposed_content(const ChangeRequest& request, const std::string& address,
                                                        std::size_t max_bytes, const Deadline& deadline) const {
   return impl_->query(deadline, [&](Database& db) -> Result<std::string> {
-    Rows rows = db.query(
+    RowCursor rows = db.query(
         "SELECT c.content FROM change_content c JOIN change_request r ON r.number = c.request "
         "WHERE r.number = ? AND r.revision = ? AND c.key = ? AND length(c.content) <= ?",
         request.number, request.revision, address, max_bytes);

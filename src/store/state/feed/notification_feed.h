@@ -21,29 +21,29 @@ namespace cc::state {
 class NotificationFeed {
  public:
   // `max_connections`: maximum number of concurrent queries; others wait.
-  NotificationFeed(Path file, std::size_t max_connections);
+  NotificationFeed(Path state_file, std::size_t max_connections);
   ~NotificationFeed();
 
   // Changes when a subscription is created, changed or deleted, or when a retry is requested.
-  struct Generation {
-    std::uint64_t count = 0;
+  struct SubscriptionsGeneration {
+    std::uint64_t subscription_count = 0;
     Revision revision = 0;
-    bool operator==(const Generation&) const = default;
+    bool operator==(const SubscriptionsGeneration&) const = default;
   };
-  Result<Generation> generation(const Deadline& deadline) const;
+  Result<SubscriptionsGeneration> read_subscriptions_generation(const Deadline& deadline) const;
   // Sorted by name. Includes subscriptions of deleted scopes that have not sent their last message.
   Result<std::vector<Subscription>> list_subscriptions(const Deadline& deadline) const;
   // Deliveries for which a retry was requested, and, after the position of the subscription, the one that its receiver
   // does not accept at the moment. In the order of the changes.
-  Result<std::vector<Delivery>> list_pending_deliveries(const std::string& subscription, const Deadline& deadline) const;
+  Result<std::vector<NotificationDelivery>> list_pending_deliveries(const std::string& subscription_name, const Deadline& deadline) const;
 
   struct AuditBatch {
     std::vector<AuditRecord> records{};
     std::uint64_t last_id = 0;  // all records up to this id have been read
     bool caught_up = true;          // there are no further records
   };
-  Result<AuditBatch> read_changes(std::uint64_t after_id, std::size_t limit, const Deadline& deadline) const;
-  Result<std::uint64_t> latest_audit_id(const Deadline& deadline) const;  // id of an audit record
+  Result<AuditBatch> read_audit_batch(std::uint64_t after_id, std::size_t limit, const Deadline& deadline) const;
+  Result<std::uint64_t> read_latest_audit_id(const Deadline& deadline) const;  // id of an audit record
 
   // The highest id of audit records that are older than `age`, by the clock of the cluster
   // (store/state/cluster_clock.h).

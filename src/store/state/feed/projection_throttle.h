@@ -20,7 +20,7 @@ class ProjectionThrottle {
   explicit ProjectionThrottle(std::chrono::milliseconds normal_interval) : normal_interval_(normal_interval) {}
 
   // When the next batch may begin. `started_at`: the start of the current batch; `latest_release_id`: the newest release at that time.
-  SteadyTime next_batch_time(SteadyTime started_at, std::uint64_t latest_release_id) {
+  SteadyTime schedule_next_batch(SteadyTime started_at, std::uint64_t latest_release_id) {
     if (!last_sample_ || latest_release_id < last_sample_->latest_release_id) {
       last_sample_ = Sample{.time = started_at, .latest_release_id = latest_release_id};
       throttled_ = false;

@@ -15,11 +15,11 @@ inline constexpr std::string_view kProjectionStalledMessage =
 
 class StallDetector {
  public:
-  // Call it after each check. `behind`: whether the state has changes after `position`. A projection that is catching up is
+  // Call it after each check. `is_lagging`: whether the state has changes after `position`. A projection that is catching up is
   // not stalled, however old the missing changes are.
-  bool is_stalled(const FeedPosition& position, bool behind, SteadyTime now) {
-    if (!behind || position != position_) behind_since_.reset();
-    if (behind && !behind_since_) behind_since_ = now;
+  bool check_stalled(const FeedPosition& position, bool is_lagging, SteadyTime now) {
+    if (!is_lagging || position != position_) behind_since_.reset();
+    if (is_lagging && !behind_since_) behind_since_ = now;
     position_ = position;
     return behind_since_ && now - *behind_since_ >= kStallTimeout;
   }

@@ -62,10 +62,10 @@ Result<> assign_content(ApplyContext& context, const log::PublishConfigs::Item& 
   TRY(gray.format, parse_format(item.format()));
   TRYV(check_pipeline_is_current(context, gray_config.address));
   gray.secret = gray_config.current.secret;
-  if (gray.secret && context.cursor.keyring_generation == 0) return fail(errors::NoKeyringYet{});
-  TRYV(check_encryption(context, gray_config.address, item.content(), gray.secret));
+  if (gray.secret && context.apply_state.keyring_generation == 0) return fail(errors::NoKeyringYet{});
+  TRYV(check_content_encryption(context, gray_config.address, item.content(), gray.secret));
   TRYV(check_schemas_unchanged(context, gray_config.address, item.schema_revision()));
-  if (item.has_compared_revision()) TRYV(check_compared_revision(context, gray_config.address, gray_config.current, item.compared_revision()));
+  if (item.has_compared_revision()) TRYV(check_no_newer_encrypted_values(context, gray_config.address, gray_config.current, item.compared_revision()));
   gray.md5 = item.md5();
   gray.sha256 = item.sha256();
   gray.size = item.content().size();
@@ -114,10 +114,10 @@ Result<std::vector<PlannedGrayRelease>> plan_other_members(ApplyContext& context
   std::vector<PlannedGrayRelease> plans;
   for (const GrayRelease& member : group.members) {
     if (member.address == changed.address || tie_shared_fields(member) == tie_shared_fields(changed)) continue;
-    context.set_action(AuditAction::gray_change, member.address);
+    context.set_audit_action(AuditAction::gray_change, member.address);
     TRY(const ConfigWithGray gray_config, find_config_with_gray(context, member.address, member.name));
     load_gray_review(context, member);
-    const ConfigAddress address = ConfigAddress::from_parts(split_address(member.address));
+    const ConfigAddress address = ConfigAddress::from_parts(split_config_address(member.address));
     if (!pauses) TRYV(check_change_allowed(context, address));
     TRYV(check_steps_allowed(context, op, address));
     if (op.has_rule() || changed.rule.slot_count() > member.rule.slot_count())
@@ -135,10 +135,10 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
                                              const log::ConfigAddress& config, const log::PublishConfigs::Item* content,
                                              const GrayGroup& group) {
   const ConfigAddress address = to_config_address(config);
-  context.set_action(AuditAction::gray_start, address.to_string());
-  TRY(const ConfigWithGray gray_config, find_config_with_gray(context, context.target(), op.name()));
+  context.set_audit_action(AuditAction::gray_start, address.to_string());
+  TRY(const ConfigWithGray gray_config, find_config_with_gray(context, context.audit_target(), op.name()));
   const bool starts = !gray_config.selected;
-  if (!starts) context.set_action(AuditAction::gray_change, gray_config.address);
+  if (!starts) context.set_audit_action(AuditAction::gray_change, gray_config.address);
   if (!starts && content == nullptr) load_gray_review(context, *gray_config.selected);
   if (!only_pauses(op, content)) TRYV(check_change_allowed(context, address));
   TRYV(check_steps_allowed(context, op, address));
@@ -171,8 +171,8 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
     gray.change_request = context.review ? context.review->number : 0;
     gray.reviewed_revision = context.review ? context.review->content_revision : 0;
     if (context.review) {
-      const auto author = context.review->authors.find(gray_config.address);
-      if (author != context.review->authors.end()) gray.author = author->second;
+      const auto author = context.review->author_by_address.find(gray_config.address);
+      if (author != context.review->author_by_address.end()) gray.author = author->second;
     }
   }
   assign_steps(context, op, gray, std::move(steps));
@@ -185,7 +185,7 @@ Result<PlannedGrayRelease> plan_gray_release(ApplyContext& context, const log::P
 void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   const bool starts = !planned.before;
   GrayRelease& gray = planned.release;
-  gray.revision = context.revision();
+  gray.revision = context.ensure_revision();
   if (starts) {
     gray.start_revision = gray.revision;
     gray.started_at = context.now();
@@ -204,7 +204,7 @@ void store_gray_release(ApplyContext& context, PlannedGrayRelease& planned) {
   notify_gray_change(context, gray.address, planned.content != nullptr);
   const std::string_view content = planned.content != nullptr ? planned.content->content() : std::string_view();
   context.audit_change(starts ? AuditAction::gray_start : AuditAction::gray_change, gray.address,
-                       starts ? "" : describe(*planned.before), mark_encrypted_values(describe(gray), content));
+                       starts ? "" : to_audit_json(*planned.before), add_encrypted_values_flag(to_audit_json(gray), content));
 }
 
 Result<> apply(ApplyContext& context, const log::PutGrayRelease& op) {

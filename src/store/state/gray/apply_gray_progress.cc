@@ -32,27 +32,27 @@ struct PlannedPromotion {
 
 Result<PlannedPromotion> plan_promotion(ApplyContext& context, const log::EndGrayRelease& op,
                                         const GrayRelease& gray) {
-  context.set_action(AuditAction::gray_promote, gray.address);
+  context.set_audit_action(AuditAction::gray_promote, gray.address);
   TRY(ConfigWithGray gray_config, find_config_with_gray(context, gray.address, gray.name));
   if (op.reason().empty()) TRYV(check_manual_promotion(context, gray));
   load_gray_review(context, gray);
   if (auto allowed = check_can_expand(context, gray, gray_config.current, op.schema_revision()); !allowed) {
     // The leader retries, and each attempt would write an audit record.
-    context.outdated = context.outdated || !op.reason().empty();
+    context.is_outdated = context.is_outdated || !op.reason().empty();
     return fail(std::move(allowed).error());
   }
   Release release;
-  release.address = ConfigAddress::from_parts(split_address(gray.address));
+  release.address = ConfigAddress::from_parts(split_config_address(gray.address));
   release.address_text = gray.address;
   release.format = gray.format;
   release.secret = gray.secret || gray_config.current.secret;
   release.md5 = gray.md5;
   release.sha256 = gray.sha256;
-  release.source = gray.source;
-  if (Rows rows = context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
+  release.source_json = gray.source;
+  if (RowCursor rows = context.db.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", gray.address, gray.name);
       rows.next())
     release.content = rows.get_string(0);
-  TRYV(check_encryption(context, gray.address, release.content.unchecked_bytes(), release.secret));
+  TRYV(check_content_encryption(context, gray.address, release.content.unchecked_bytes(), release.secret));
   release.comment = op.comment().empty() ? gray.comment : op.comment();
   return PlannedPromotion{.gray = gray, .current = std::move(gray_config.current), .release = std::move(release)};
 }
@@ -74,12 +74,12 @@ void promote(ApplyContext& context, const log::EndGrayRelease& op, PlannedPromot
   add_release(context, planned.current, std::move(planned.release), {}, gray.content_id);
   if (!migration.empty()) record_import(context, gray.address, migration);
   context.change_log_entries.back().gray_name = gray.name;
-  const Release& created = *context.cursor.changes.events.back().release;
+  const Release& created = *context.apply_state.pending_changes.events.back().release;
   boost::json::object after = describe_end(op);
   after["version"] = created.number;
   after["revision"] = created.revision;
-  context.audit_change(AuditAction::gray_promote, gray.address, state::describe(gray),
-                       mark_encrypted_values(to_json_string(after), created.content.unchecked_bytes()));
+  context.audit_change(AuditAction::gray_promote, gray.address, state::to_audit_json(gray),
+                       add_encrypted_values_flag(to_json_string(after), created.content.unchecked_bytes()));
 }
 
 void abandon(ApplyContext& context, const log::EndGrayRelease& op, const GrayRelease& gray) {
@@ -88,7 +88,7 @@ void abandon(ApplyContext& context, const log::EndGrayRelease& op, const GrayRel
   delete_gray_release(context, gray, GrayOutcome::abandoned);
   notify_gray_change(context, gray.address);
   add_gray_to_change_log(context, AuditAction::gray_abandon, gray, op.comment().empty() ? op.reason() : op.comment());
-  context.audit_change(AuditAction::gray_abandon, gray.address, state::describe(gray), to_json_string(after));
+  context.audit_change(AuditAction::gray_abandon, gray.address, state::to_audit_json(gray), to_json_string(after));
 }
 
 // Without the problem, which can quote a value of the config. `cause`: "guard", or "checks: " and a public reason.
@@ -103,13 +103,13 @@ void audit_waiting(ApplyContext& context, const GrayRelease& gray, const std::st
 // Refuses a step that a user could not take either. The leader tries again, and each refusal would write an audit
 // record.
 Result<> check_step_allowed(ApplyContext& context, const GrayGroup& group, Revision schema_revision) {
-  context.outdated = true;
+  context.is_outdated = true;
   for (const GrayRelease& member : group.members) {
     TRY(const ConfigWithGray gray_config, find_config_with_gray(context, member.address, member.name));
     load_gray_review(context, member);
     TRYV(check_can_expand(context, member, gray_config.current, schema_revision));
   }
-  context.outdated = false;
+  context.is_outdated = false;
   return {};
 }
 
@@ -157,9 +157,9 @@ Result<> set_members(ApplyContext& context, const GrayGroup& group, const log::S
 }  // namespace
 
 Result<> apply(ApplyContext& context, const log::EndGrayRelease& op) {
-  context.set_action(op.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon,
+  context.set_audit_action(op.promote() ? AuditAction::gray_promote : AuditAction::gray_abandon,
                      to_config_address(op.address()).to_string());
-  TRY(const ConfigWithGray gray_config, find_config_with_gray(context, context.target(), op.name()));
+  TRY(const ConfigWithGray gray_config, find_config_with_gray(context, context.audit_target(), op.name()));
   if (op.has_expected()) TRYV(check_gray_precondition(op.expected(), gray_config, op.name()));
   if (!gray_config.selected) return gray_not_found_error(gray_config.address, op.name());
   const GrayGroup group = find_gray_group(context.db, gray_config.address, op.name());
@@ -186,8 +186,8 @@ Result<> apply(ApplyContext& context, const log::EndGrayRelease& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::StepGrayRelease& op) {
-  context.set_action(AuditAction::gray_change, to_config_address(op.address()).to_string());
-  const auto gray_config = find_config_with_gray(context, context.target(), op.name());
+  context.set_audit_action(AuditAction::gray_change, to_config_address(op.address()).to_string());
+  const auto gray_config = find_config_with_gray(context, context.audit_target(), op.name());
   if (!gray_config || !gray_config->selected || gray_config->selected->revision != op.revision()) return {};  // it was changed, or has ended
   const GrayGroup group = find_gray_group(context.db, gray_config->address, op.name());
   GrayRelease gray = *gray_config->selected;
@@ -214,12 +214,12 @@ Result<> apply(ApplyContext& context, const log::StepGrayRelease& op) {
     GrayRelease changed = member;
     tie_shared_fields(changed) = tie_shared_fields(gray);
     if (!op.hold()) load_gray_review(context, member);
-    changed.revision = context.revision();
+    changed.revision = context.ensure_revision();
     update_gray_metadata(context, changed);
     record_gray_period(context, changed);
     notify_gray_change(context, member.address);
     if (!op.has_members()) add_gray_to_change_log(context, AuditAction::gray_change, changed, changed.comment);
-    context.audit_change(AuditAction::gray_change, member.address, describe(member), describe(changed));
+    context.audit_change(AuditAction::gray_change, member.address, to_audit_json(member), to_audit_json(changed));
   }
   if (op.hold()) record_gray_stopped(context, group.members, AuditAction::change_request_gray_hold, op.problem());
   return {};

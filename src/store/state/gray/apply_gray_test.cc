@@ -12,7 +12,7 @@ class ApplyGray : public StateTest {
   ApplyGray() { run_ok(commands.publish(kAddress, "a: 1\n")); }
 
   log::Command put(const std::string& name, std::uint32_t percent, const std::string& content = "") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& op = *command.mutable_put_gray_release();
     set_address(*op.mutable_address(), kAddress);
     op.set_name(name);
@@ -26,7 +26,7 @@ class ApplyGray : public StateTest {
     return command;
   }
   log::Command end(const std::string& name, bool promote) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& op = *command.mutable_end_gray_release();
     set_address(*op.mutable_address(), kAddress);
     op.set_name(name);
@@ -34,7 +34,7 @@ class ApplyGray : public StateTest {
     return command;
   }
   log::Command step(const GrayRelease& gray) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     auto& op = *command.mutable_step_gray_release();
     set_address(*op.mutable_address(), kAddress);
     op.set_name(gray.name);
@@ -43,7 +43,7 @@ class ApplyGray : public StateTest {
   }
   // The revisions with which 100 instances got their content.
   std::vector<Revision> revisions() const {
-    const ReleasePtr main = release(kAddress);
+    const ReleasePtr main = find_release(kAddress);
     std::vector<Revision> all;
     for (int i = 0; i < 100; ++i) {
       const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
@@ -54,7 +54,7 @@ class ApplyGray : public StateTest {
   std::vector<GrayRelease> all() const { return queries.list_gray_releases(kAddress, false, {}).value(); }
   // The content that instance `i` gets after a restart.
   std::string instance_content(int i) const {
-    const ReleasePtr main = release(kAddress);
+    const ReleasePtr main = find_release(kAddress);
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
     return main->gray_releases ? main->gray_releases->select_release(main, who)->content.unchecked_bytes() : main->content.unchecked_bytes();
   }
@@ -67,7 +67,7 @@ class ApplyGray : public StateTest {
 };
 
 TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
-  const Revision published = release(kAddress)->revision;
+  const Revision published = find_release(kAddress)->revision;
   apply(put("canary", 20, "a: 2\n"));
   const ChangeSet changes = commit();
   ASSERT_EQ(changes.events.size(), 1u);
@@ -76,7 +76,7 @@ TEST_F(ApplyGray, NotifiesViewsAndIsRestoredAfterARestart) {
   EXPECT_EQ(changes.events[0].release->gray_releases->last_change_revision(), revision());
   reopen();
   EXPECT_NEAR(count("a: 2\n"), 20, 2);
-  EXPECT_EQ(release(kAddress)->revision, published);
+  EXPECT_EQ(find_release(kAddress)->revision, published);
   EXPECT_EQ(queries.list_releases(make_address(kAddress), {}).value().items.size(), 1u) << "the history has what was published";
 }
 
@@ -107,7 +107,7 @@ TEST_F(ApplyGray, ReachesMoreInstancesOnlyAfterACheckWithTheNewestSchema) {
   log::Command start = put("canary", 20, "a: 2\n");
   start.mutable_put_gray_release()->set_steps(serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));
   run_ok(start);
-  log::Command schema = commands.make();
+  log::Command schema = commands.make_command();
   schema.mutable_put_schema()->set_pattern(kAddress);
   schema.mutable_put_schema()->set_content("{}");
   const Revision saved = run_ok(schema).revision();
@@ -151,28 +151,28 @@ TEST_F(ApplyGray, BecomesTheNextReleaseWhenPromoted) {
   EXPECT_EQ(outcome.published(0).release_number(), 2u);
   EXPECT_EQ(count("a: 2\n"), 100);
   EXPECT_THAT(all(), testing::IsEmpty());
-  EXPECT_EQ(audit()[0].action, "gray.promote");
-  EXPECT_EQ(audit()[0].target, kAddress);
+  EXPECT_EQ(audit_records()[0].action, "gray.promote");
+  EXPECT_EQ(audit_records()[0].target, kAddress);
   run_ok(commands.publish(kAddress, "a: 3\n"));
-  EXPECT_EQ(release(kAddress)->gray_releases, nullptr) << "nothing is left of it";
+  EXPECT_EQ(find_release(kAddress)->gray_releases, nullptr) << "nothing is left of it";
 }
 
 TEST_F(ApplyGray, EndsWhenAbandoned) {
   run_ok(put("canary", 20, "a: 2\n"));
   run_ok(end("canary", false));
   EXPECT_EQ(count("a: 1\n"), 100);
-  EXPECT_NE(release(kAddress)->gray_releases, nullptr) << "those who had it are to be told";
+  EXPECT_NE(find_release(kAddress)->gray_releases, nullptr) << "those who had it are to be told";
   run_ok(commands.publish(kAddress, "a: 3\n"));
-  EXPECT_EQ(release(kAddress)->gray_releases, nullptr);
+  EXPECT_EQ(find_release(kAddress)->gray_releases, nullptr);
   EXPECT_THAT(run(end("canary", false)), IsRejected(Code::not_found));
 }
 
 TEST_F(ApplyGray, EndsWhenItsConfigIsDeleted) {
   run_ok(put("canary", 20, "a: 2\n"));
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
   EXPECT_THAT(all(), testing::IsEmpty());
-  EXPECT_EQ(release(kAddress)->gray_releases, nullptr);
-  EXPECT_EQ(audit({.action = "gray.abandon"}).size(), 1u);
+  EXPECT_EQ(find_release(kAddress)->gray_releases, nullptr);
+  EXPECT_EQ(audit_records({.action = "gray.abandon"}).size(), 1u);
   EXPECT_THAT(run(put("canary", 20, "a: 2\n")), IsRejected(Code::not_found));
 }
 
@@ -272,7 +272,7 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
   run_ok(put("canary", 20, "a: 2\n"));
   log::Command blue = put("blue", 100, "a: 2\n");
   blue.mutable_put_gray_release()->mutable_rule()->add_addresses("10.0.0.0/8");
-  const ReleasePtr main = release(kAddress);
+  const ReleasePtr main = find_release(kAddress);
   std::vector<InstanceIdentity> have;
   for (int i = 0; i < 100; ++i) {
     const InstanceIdentity who = make_instance_identity("", "", "10.0.0." + std::to_string(i));
@@ -280,7 +280,7 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesThatGetTheSameContentFromAnotherOne) {
   }
   ASSERT_FALSE(have.empty());
   run_ok(blue);
-  const ReleasePtr now = release(kAddress);
+  const ReleasePtr now = find_release(kAddress);
   for (const InstanceIdentity& who : have) {
     EXPECT_EQ(now->gray_releases->select_release(now, who)->gray_name, "blue");
     EXPECT_EQ(now->gray_releases->select_release(now, who)->revision, main->gray_releases->select_release(main, who)->revision);
@@ -297,17 +297,17 @@ TEST_F(ApplyGray, DoesNotNotifyInstancesWhenItEndsWithThePublishedContent) {
 
 TEST_F(ApplyGray, NotifiesAllInstancesAfterARestore) {
   run_ok(put("canary", 20, "a: 2\n"));
-  const Position earlier = state->position();
+  const AppliedPosition earlier = state->position();
   const Path backup = directory.path() / "backup.db";
-  ASSERT_TRUE(state->begin_snapshot().value()->write(backup));
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
   run_ok(put("canary", 20, "a: 4\n"));  // instances have received it
   const ChangesSinceBackup since = compute_changes_since_backup(file, earlier, Timestamp{}).value();
-  ASSERT_EQ(since.configs.size(), 1u);
-  ASSERT_TRUE(restore_state(backup, {.later_changes = RestoreOptions::LaterChanges::known, .changes = since}));
-  const auto restored = read_file_configs(backup, kAddress).value();
+  ASSERT_EQ(since.config_changes.size(), 1u);
+  ASSERT_TRUE(restore_state(backup, {.later_changes = RestoreOptions::LaterChanges::known, .known_changes = since}));
+  const auto restored = read_configs_from_file(backup, kAddress).value();
   ASSERT_EQ(restored.size(), 1u);
   ASSERT_TRUE(state->restore(backup));
-  const ReleasePtr main = release(kAddress);
+  const ReleasePtr main = find_release(kAddress);
   for (int i = 0; i < 20; ++i) {
     const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
     EXPECT_GT(main->gray_releases->select_release(main, who)->revision, since.revision);
@@ -320,15 +320,15 @@ TEST_F(ApplyGray, PausesAutomaticStepsAfterARestoreAndRecordsIt) {
       serialize(GraySteps{.shares = {kGraySlotCount}, .interval = std::chrono::minutes(1)}));
   run_ok(command);
   const Path backup = directory.path() / "backup.db";
-  ASSERT_TRUE(state->begin_snapshot().value()->write(backup));
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(backup));
   ASSERT_TRUE(restore_state(backup, {}));
   ASSERT_TRUE(state->restore(backup));
   EXPECT_TRUE(all().front().paused);
   AuditFilter filter;
   filter.action = "gray.change";
-  const std::vector<AuditRecord> recorded = audit(filter);
+  const std::vector<AuditRecord> recorded = audit_records(filter);
   ASSERT_EQ(recorded.size(), 1u);
-  EXPECT_THAT(recorded.front().after, testing::HasSubstr("restored from a backup"));
+  EXPECT_THAT(recorded.front().after_json, testing::HasSubstr("restored from a backup"));
 }
 
 TEST_F(ApplyGray, PreventsASecretConfigWithPlainTextContent) {

@@ -34,7 +34,7 @@ Result<> check_gray_item(ApplyContext& context, const StoredChangeRequest& reque
     return fail(errors::GrayCannotDelete{.number = request.number, .key = address});
   }
   const auto current = find_latest_release(context, address);
-  if (is_live(current) && item.has_secret() && item.secret() != current->secret) {
+  if (is_published(current) && item.has_secret() && item.secret() != current->secret) {
     return fail(errors::GrayCannotChangeSecrecy{.number = request.number, .key = address});
   }
   for (const GrayRelease& gray : find_gray_releases(context.db, address)) {
@@ -111,7 +111,7 @@ void record_gray_stopped(ApplyContext& context, const std::vector<GrayRelease>& 
     auto request = find_change_request_body(context.db, gray.change_request);
     if (!request || request->is_closed()) continue;
     const std::string& title = request->body.title();
-    add_event(context, *request, action_verb(action), reason.empty() ? gray.name : gray.name + ": " + reason);
+    add_event(context, *request, audit_action_verb(action), reason.empty() ? gray.name : gray.name + ": " + reason);
     request->body.mutable_events()->rbegin()->set_revision(gray.reviewed_revision);  // the request can have newer contents
     context.audit_change(action, request->audit_target(), "",
                          format_event_details(*request, {{"title", title}, {"gray", gray.name}, {"text", reason}}));

@@ -37,7 +37,7 @@ Result<> check_request_current(ApplyContext& context, const GrayRelease& gray) {
 Result<ConfigWithGray> find_config_with_gray(ApplyContext& context, const std::string& address, const std::string& name) {
   ConfigWithGray found{.address = address};
   auto current = find_latest_release(context, found.address);
-  if (!is_live(current)) {
+  if (!is_published(current)) {
     return fail(errors::GrayNeedsPublishedConfig{.key = found.address});
   }
   found.current = *std::move(current);
@@ -90,7 +90,7 @@ void load_gray_review(ApplyContext& context, const GrayRelease& gray) {
 Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const LatestRelease& current,
                               Revision schema_revision) {
   const std::string& address = gray.address;
-  TRYV(check_change_allowed(context, ConfigAddress::from_parts(split_address(address))));
+  TRYV(check_change_allowed(context, ConfigAddress::from_parts(split_config_address(address))));
   TRYV(check_request_current(context, gray));
   if (gray.base_release != current.number) {
     return fail(

@@ -14,7 +14,7 @@ constexpr std::chrono::minutes kEvery{30};
 class GrayGroups : public ChangeRequests {
  protected:
   log::Command change(const std::string& address, const std::string& other = "") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::PutGrayRelease& op = *command.mutable_put_gray_release();
     set_address(*op.mutable_address(), address);
     op.set_name("canary");
@@ -22,7 +22,7 @@ class GrayGroups : public ChangeRequests {
     return command;
   }
   log::Command step(const std::string& address, bool hold = false) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::StepGrayRelease& op = *command.mutable_step_gray_release();
     set_address(*op.mutable_address(), address);
     op.set_name("canary");
@@ -34,7 +34,7 @@ class GrayGroups : public ChangeRequests {
   GrayRelease canary(const std::string& address) const { return gray_releases(address).at(0); }
   // The number of 100 instances with the new contents. Each of them has both or none.
   int count_with_both() const {
-    const ReleasePtr item = release(kAddress), other = release(kOtherAddress);
+    const ReleasePtr item = find_release(kAddress), other = find_release(kOtherAddress);
     int found = 0;
     for (int i = 0; i < 100; ++i) {
       const InstanceIdentity who = make_instance_identity("shop-" + std::to_string(i), "", "");
@@ -65,7 +65,7 @@ TEST_F(GrayGroups, HaveTheSameShareBesideAnotherGrayReleaseOfOneConfig) {
   op.set_name("beside");
   op.set_share(3000);
   log::PublishConfigs content;
-  *op.mutable_content() = CommandFactory::add(content, kOtherAddress, "b: 3\n");
+  *op.mutable_content() = CommandFactory::add_config(content, kOtherAddress, "b: 3\n");
   run_ok(beside);
   EXPECT_THAT(run(publish_both_gray(80)), IsRejected(Code::conflict)) << "70 % are left";
   run_ok(publish_both_gray(20));
@@ -91,9 +91,9 @@ TEST_F(GrayGroups, ArePromotedInOneCommit) {
   EXPECT_EQ(outcome.published(0).address(), kOtherAddress) << "the named one is the first";
   EXPECT_EQ(outcome.published(0).revision(), outcome.published(1).revision());
   EXPECT_THAT(outcome.linked_configs(), ElementsAre(kAddress));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   EXPECT_EQ(request().status, "published");
-  EXPECT_EQ(audit({.action = "gray.promote"}).size(), 2u);
+  EXPECT_EQ(audit_records({.action = "gray.promote"}).size(), 2u);
 }
 
 // Otherwise the others would be published without it.
@@ -105,7 +105,7 @@ TEST_F(GrayGroups, AreNotPromotedIfOneCannotBe) {
   run_ok(fix);
   EXPECT_THAT(run(end_gray(kAddress, true, kOtherAddress)), IsRejected(Code::conflict));
   EXPECT_THAT(run(step(kAddress)), IsRejected(Code::conflict));
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ(canary(kAddress).rule.slot_count(), 2000u);
 }
 
@@ -162,7 +162,7 @@ TEST_F(GrayGroups, PauseTogetherAfterAnEmergency) {
   log::Command fix = change(kAddress, kOtherAddress);
   fix.set_emergency_reason("the shop is down");
   log::PublishConfigs content;
-  *fix.mutable_put_gray_release()->mutable_content() = CommandFactory::add(content, kAddress, "a: 3\n");
+  *fix.mutable_put_gray_release()->mutable_content() = CommandFactory::add_config(content, kAddress, "a: 3\n");
   run_ok(fix);
   EXPECT_TRUE(canary(kOtherAddress).paused);
   EXPECT_THAT(canary(kOtherAddress).problem, HasSubstr("no approvals"));

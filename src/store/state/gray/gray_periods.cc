@@ -9,7 +9,7 @@
 
 #include "base/crypto/crypto.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/feed/archive_progress.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/queries/queries_impl.h"
@@ -28,14 +28,14 @@ void end_gray_period(ApplyContext& context, const GrayRelease& gray, AuditAction
   context.db.execute(
       "UPDATE gray_period SET ended = ?, ended_time = ?, ended_how = ?, ended_by = ? WHERE key = ? AND ended = 0 "
       "AND name = ?",
-      context.revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(), gray.address,
+      context.ensure_revision(), to_unix_ms(context.now()), std::string(to_string(action)), context.command.actor(), gray.address,
       gray.name);
 }
 
 // As many contents as releases are kept, so that a config whose gray releases are never promoted has a limit too.
 void limit_gray_contents(ApplyContext& context, const std::string& address) {
   Revision oldest = 0;
-  if (Rows rows = context.db.query("SELECT revision FROM gray_content WHERE key = ? ORDER BY revision DESC "
+  if (RowCursor rows = context.db.query("SELECT revision FROM gray_content WHERE key = ? ORDER BY revision DESC "
                                    "LIMIT 1 OFFSET ?",
                                    address, context.options.max_releases_per_config);
       rows.next())
@@ -49,15 +49,15 @@ void limit_gray_contents(ApplyContext& context, const std::string& address) {
   "gray_period p WHERE p.key = g.key AND p.content = g.revision ORDER BY p.revision DESC LIMIT 1) FROM gray_content " \
   "g "
 
-std::vector<GrayContentInfo> read_gray_content_infos(Rows rows) {
+std::vector<GrayContentInfo> read_gray_content_infos(RowCursor rows) {
   std::vector<GrayContentInfo> found;
   while (rows.next()) {
-    const std::string_view end = rows.get_view(7);
+    const std::string_view end = rows.get_string_view(7);
     found.push_back({.address = rows.get_string(0),
                      .name = rows.get_string(1),
                      .revision = rows.get_uint(2),
                      .base_release = rows.get_uint(3),
-                     .time = rows.get_time(4),
+                     .time = rows.get_timestamp(4),
                      .author = rows.get_string(5),
                      .comment = rows.get_string(6),
                      .status = end.empty()                        ? "running"
@@ -78,7 +78,7 @@ void record_gray_period(ApplyContext& context, const GrayRelease& gray) {
   end_gray_period(context, gray, AuditAction::gray_change);
   put_row<kGrayPeriodTable>(context.db, GrayPeriod{.address = gray.address,
                                                    .name = gray.name,
-                                                   .revision = context.revision(),
+                                                   .revision = context.ensure_revision(),
                                                    .time = context.now(),
                                                    .start_revision = gray.start_revision,
                                                    .content_revision = gray.content_revision,
@@ -97,29 +97,29 @@ void delete_gray_release(ApplyContext& context, const GrayRelease& gray, GrayOut
 }
 
 ReleasePtr find_gray_content(Database& db, const std::string& address, Revision revision) {
-  Rows rows = db.query(
+  RowCursor rows = db.query(
       "SELECT name, base_version, format, secret, md5, sha256, author, comment, time, change_request, content, source "
       "FROM gray_content WHERE key = ? AND revision = ?",
       address, revision);
   if (!rows.next()) return nullptr;
   auto release = std::make_shared<Release>();
-  release->address = ConfigAddress::from_parts(split_address(address));
+  release->address = ConfigAddress::from_parts(split_config_address(address));
   release->address_text = address;
   release->revision = revision;
   release->etag = fmt::format("\"{}\"", revision);
   release->gray_name = rows.get_string(0);
   release->number = rows.get_uint(1);
-  release->format = parse_format(rows.get_view(2)).value_or(Format::text);
+  release->format = parse_format(rows.get_string_view(2)).value_or(Format::text);
   release->secret = rows.get_bool(3);
   release->md5 = rows.get_string(4);
   release->sha256 = rows.get_string(5);
   release->author = rows.get_string(6);
   release->comment = rows.get_string(7);
-  release->time = rows.get_time(8);
-  release->change_request = rows.get_uint(9);
-  release->content = rows.get_view(10);
-  release->source = rows.get_string(11);
-  release->size = release->content.size();
+  release->published_at = rows.get_timestamp(8);
+  release->change_request_id = rows.get_uint(9);
+  release->content = rows.get_string_view(10);
+  release->source_json = rows.get_string(11);
+  release->size_bytes = release->content.size();
   if (sha256_hex(release->content.unchecked_bytes()) != release->sha256) {
     throw SQLite::Exception(
         fmt::format("the content of the gray release {} of {} is not what was given", release->gray_name, address),
@@ -143,8 +143,8 @@ void purge_gray_periods(Database& db, const std::string& address, Revision befor
   if (!db.query("SELECT 1 FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", address, before - 1).next()) return;
   if (const ArchiveProgress archived = read_archive_progress(db); archived.enabled) {
     // Without such a record, the archive has all but the present command.
-    Rows missing =
-        db.query("SELECT revision FROM audit WHERE id > ? AND revision <> 0 ORDER BY id LIMIT 1", archived.audit_id);
+    RowCursor missing =
+        db.query("SELECT revision FROM audit WHERE id > ? AND revision <> 0 ORDER BY id LIMIT 1", archived.last_audit_id);
     if (missing.next()) before = std::min(before, missing.get_uint(0));
   }
   db.execute("DELETE FROM gray_period WHERE key = ? AND ended BETWEEN 1 AND ?", address, before - 1);

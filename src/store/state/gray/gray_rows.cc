@@ -24,9 +24,9 @@ T value_or_throw(Result<T> read) {
 }
 
 std::optional<GrayHistory> find_history(Database& database, const std::string& address) {
-  Rows rows = database.query("SELECT history FROM gray_history WHERE key = ?", address);
+  RowCursor rows = database.query("SELECT history FROM gray_history WHERE key = ?", address);
   if (!rows.next()) return std::nullopt;
-  return value_or_throw(GrayHistory::parse(rows.get_view(0)));
+  return value_or_throw(GrayHistory::parse(rows.get_string_view(0)));
 }
 
 void write_history(ApplyContext& context, const std::string& address, const GrayHistory& history) {
@@ -35,12 +35,12 @@ void write_history(ApplyContext& context, const std::string& address, const Gray
       "= "
       "excluded.history",
       address, history.latest().revision, history.serialize());
-  context.cursor.gray_addresses.insert(address);
+  context.apply_state.gray_addresses.insert(address);
 }
 
 void delete_history(ApplyContext& context, const std::string& address) {
   context.db.execute("DELETE FROM gray_history WHERE key = ?", address);
-  context.cursor.gray_addresses.erase(address);
+  context.apply_state.gray_addresses.erase(address);
 }
 
 std::vector<GrayHistory::Entry> to_history_entries(const std::vector<GrayRelease>& releases) {
@@ -59,20 +59,20 @@ ReleasePtr load_gray_content(Database& database, const GrayRelease& gray, const 
   release->number = gray.base_release;
   release->format = gray.format;
   release->secret = gray.secret;
-  if (Rows rows =
+  if (RowCursor rows =
           database.query("SELECT content FROM gray_release WHERE key = ? AND name = ?", published.address_text, gray.name);
       rows.next())
-    release->content = rows.get_view(0);
-  release->size = release->content.size();
+    release->content = rows.get_string_view(0);
+  release->size_bytes = release->content.size();
   release->md5 = gray.md5;
   release->sha256 = gray.sha256;
   release->etag = fmt::format("\"{}\"", gray.content_revision);
   release->author = gray.author;
   release->comment = gray.comment;
-  release->source = gray.source;
-  release->time = gray.started_at;
+  release->source_json = gray.source;
+  release->published_at = gray.started_at;
   release->create_revision = published.create_revision;
-  release->flags = published.flags;
+  release->consul_flags = published.consul_flags;
   if (gray.format == published.format) release->declared_type = published.declared_type;
   if (gray.sha256 == published.sha256) release->encrypted_data_key = published.encrypted_data_key;
   release->gray_name = gray.name;
@@ -99,7 +99,7 @@ Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
     const bool is_same = has_same_content(context, entry, release);
     if (is_same) promoted_content_id = entry.content_id;
     context.audit_change(is_same ? AuditAction::gray_promote : AuditAction::gray_abandon, release.address_text,
-                         state::describe(entry), R"({"reason":"the change request was published"})");
+                         state::to_audit_json(entry), R"({"reason":"the change request was published"})");
     delete_gray_release(context, entry, is_same ? GrayOutcome::promoted : GrayOutcome::abandoned);
   }
   return promoted_content_id;
@@ -107,12 +107,12 @@ Revision end_reviewed_releases(ApplyContext& context, const Release& release) {
 
 }  // namespace
 
-void GrayCodec::read(const Rows& rows, int index, GrayRule& value) {
-  value = value_or_throw(parse_gray_rule(rows.get_view(index)));
+void GrayCodec::read(const RowCursor& rows, int index, GrayRule& value) {
+  value = value_or_throw(parse_gray_rule(rows.get_string_view(index)));
 }
 
-void GrayCodec::read(const Rows& rows, int index, GraySteps& value) {
-  value = value_or_throw(parse_gray_steps(rows.get_view(index)));
+void GrayCodec::read(const RowCursor& rows, int index, GraySteps& value) {
+  value = value_or_throw(parse_gray_steps(rows.get_string_view(index)));
 }
 
 void sort_by_precedence(std::vector<GrayRelease>& releases) {
@@ -129,7 +129,7 @@ std::vector<GrayRelease> find_gray_releases(Database& database, const std::strin
 std::vector<GrayRelease> find_gray_members(Database& database, const std::string& name, std::uint64_t group) {
   std::vector<GrayRelease> members;
   // The condition on `rule` avoids reading the contents of all others, which are stored before the last columns.
-  Rows rows = select_rows<kGrayTable, "WHERE name = ? AND instr(rule, ?) > 0 ORDER BY key">(
+  RowCursor rows = select_rows<kGrayTable, "WHERE name = ? AND instr(rule, ?) > 0 ORDER BY key">(
       database, name, fmt::format(R"("group":{})", group));
   while (rows.next()) {
     GrayRelease found = kGrayTable.read(rows);
@@ -180,40 +180,40 @@ std::shared_ptr<const GrayReleases> load_gray_releases(Database& database, const
 }
 
 Revision resolve_content_id(ApplyContext& context, const GrayRelease& gray) {
-  const ConfigAddress address = ConfigAddress::from_parts(split_address(gray.address));
+  const ConfigAddress address = ConfigAddress::from_parts(split_config_address(gray.address));
   for (const GrayRelease& entry : find_gray_releases(context.db, gray.address)) {
     if (entry.sha256 == gray.sha256 && entry.format == gray.format &&
         (!gray.secret || can_compare_secrets(context, address, entry.author, gray.author)))
       return entry.content_id;
   }
   const auto current = find_latest_release(context, gray.address);
-  const bool is_published = is_live(current) && !gray.secret && !current->secret && current->sha256 == gray.sha256 &&
+  const bool has_live_release = is_published(current) && !gray.secret && !current->secret && current->sha256 == gray.sha256 &&
                             current->format == to_string(gray.format);
-  if (!is_published) return gray.content_revision;
+  if (!has_live_release) return gray.content_revision;
   const auto history = find_history(context.db, gray.address);
   return history ? history->latest().main : current->revision;
 }
 
 void notify_gray_change(ApplyContext& context, const std::string& address, bool has_content) {
-  Rows rows =
+  RowCursor rows =
       select_releases<", c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key = ?">(
           context.db, address);
   if (!rows.next()) return;
   const auto release = read_release(context.db, rows, address);
   release->create_revision = rows.get_uint(kReleaseColumnCount);
-  release->flags = rows.get_uint(kReleaseColumnCount + 1);
+  release->consul_flags = rows.get_uint(kReleaseColumnCount + 1);
   GrayHistory history = find_history(context.db, address).value_or(GrayHistory(release->revision));
-  if (!history.add(context.revision(), history.latest().main, to_history_entries(find_gray_releases(context.db, address)))) {
+  if (!history.add(context.ensure_revision(), history.latest().main, to_history_entries(find_gray_releases(context.db, address)))) {
     if (!has_content) return;
-    history.add_unchanged(context.revision());
+    history.add_unchanged(context.ensure_revision());
   }
   write_history(context, address, history);
   release->gray_releases = load_gray_releases(context.db, *release);
   // The views take only one event of a config for each revision. This command may have published it before.
-  std::vector<ConfigEvent>& events = context.cursor.changes.events;
+  std::vector<ConfigEvent>& events = context.apply_state.pending_changes.events;
   std::erase_if(
-      events, [&](const ConfigEvent& entry) { return entry.revision == context.revision() && entry.release->address_text == address; });
-  events.push_back({.revision = context.revision(), .release = release});
+      events, [&](const ConfigEvent& entry) { return entry.revision == context.ensure_revision() && entry.release->address_text == address; });
+  events.push_back({.revision = context.ensure_revision(), .release = release});
 }
 
 std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, const Release& release,
@@ -223,7 +223,7 @@ std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, 
   const auto remaining = find_gray_releases(context.db, address);
   if (release.deleted) {
     for (const GrayRelease& entry : remaining) {
-      context.audit_change(AuditAction::gray_abandon, address, describe(entry), R"({"reason":"the config was deleted"})");
+      context.audit_change(AuditAction::gray_abandon, address, to_audit_json(entry), R"({"reason":"the config was deleted"})");
       delete_gray_release(context, entry, GrayOutcome::abandoned);
     }
   }
@@ -246,7 +246,7 @@ std::shared_ptr<const GrayReleases> update_gray_releases(ApplyContext& context, 
 }
 
 void end_request_gray_releases(ApplyContext& context, const std::string& address, std::uint64_t change_request) {
-  if (!context.cursor.gray_addresses.contains(address)) return;
+  if (!context.apply_state.gray_addresses.contains(address)) return;
   auto ending = find_gray_releases(context.db, address);
   std::erase_if(ending, [&](const GrayRelease& entry) { return entry.change_request != change_request; });
   for (const GrayRelease& entry : ending)
@@ -255,22 +255,22 @@ void end_request_gray_releases(ApplyContext& context, const std::string& address
 }
 
 void renotify_gray_releases(ApplyContext& context) {
-  for (const std::string& address : std::set(context.cursor.gray_addresses)) {
+  for (const std::string& address : std::set(context.apply_state.gray_addresses)) {
     auto history = find_history(context.db, address);
     if (!history) continue;
-    history->restart(context.revision());
+    history->restart(context.ensure_revision());
     write_history(context, address, *history);
   }
 }
 
 Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address) {
-  if (!context.cursor.gray_addresses.contains(address) ||
+  if (!context.apply_state.gray_addresses.contains(address) ||
       !context.db.query("SELECT 1 FROM gray_release WHERE key = ? AND secret = 0 LIMIT 1", address).next())
     return {};
   return fail(errors::GrayReleasesNotSecret{.key = address});
 }
 
-std::string describe(const GrayRelease& release) {
+std::string to_audit_json(const GrayRelease& release) {
   const auto texts = [](const std::vector<std::string>& all) {
     boost::json::array out;
     for (const std::string& text : all)

@@ -17,8 +17,8 @@ namespace cc::state {
 
 // read() throws SQLite::Exception if the text is damaged.
 struct GrayCodec {
-  static void read(const Rows& rows, int index, GrayRule& value);
-  static void read(const Rows& rows, int index, GraySteps& value);
+  static void read(const RowCursor& rows, int index, GrayRule& value);
+  static void read(const RowCursor& rows, int index, GraySteps& value);
   static std::string write(const auto& value) { return serialize(value); }
 };
 // Without `together_with`. The table also has the content.
@@ -99,6 +99,6 @@ void renotify_gray_releases(ApplyContext& context);
 Result<> check_gray_releases_are_secret(ApplyContext& context, const std::string& address);
 
 // Describes the gray release for audit records.
-std::string describe(const GrayRelease& release);
+std::string to_audit_json(const GrayRelease& release);
 
 }  // namespace cc::state

@@ -11,8 +11,8 @@ namespace {
 
 // Returns false if its end is no longer known. requires: it has a config
 bool read_rollout_end(Database& db, RolloutStatus& status) {
-  const ConfigAddress first = ConfigAddress::from_parts(split_address(status.configs.front().address));
-  Rows rows = db.query(
+  const ConfigAddress first = ConfigAddress::from_parts(split_config_address(status.configs.front().address));
+  RowCursor rows = db.query(
       "SELECT revision, first_id <> 0, comment, author FROM change_log INDEXED BY change_log_of_application "
       "WHERE environment = ? AND application = ? AND revision > ? AND gray_name = ? "
       "AND action IN ('gray.promote', 'gray.abandon') ORDER BY revision LIMIT 1",
@@ -26,8 +26,8 @@ bool read_rollout_end(Database& db, RolloutStatus& status) {
     return true;
   }
   status.phase = RolloutStatus::Phase::published;
-  for (RolloutStatus::Config& config : status.configs) {
-    Rows release = db.query(
+  for (RolloutStatus::ConfigRelease& config : status.configs) {
+    RowCursor release = db.query(
         "SELECT r.version FROM config c CROSS JOIN release r ON r.config = c.number WHERE c.key = ? AND r.revision = ? "
         "ORDER BY r.version DESC LIMIT 1",
         config.address, status.revision);
@@ -38,13 +38,13 @@ bool read_rollout_end(Database& db, RolloutStatus& status) {
 
 }  // namespace
 
-Result<RolloutStatus> Queries::get_rollout(const std::string& name, const VisibilityFilter& visible) const {
+Result<RolloutStatus> Queries::get_rollout(const std::string& name, const VisibilityFilter& visibility_filter) const {
   const auto start = parse_rollout_revision(name);
   if (!start || !std::in_range<std::int64_t>(*start)) return fail(errors::RolloutNotFound{.name = name});
   return query([&](Database& db) -> Result<RolloutStatus> {
     RolloutStatus status{.name = name, .revision = *start};
     const auto add = [&](const std::string& address) {
-      if (!visible || visible(ConfigAddress::from_parts(split_address(address)))) status.configs.push_back({.address = address});
+      if (!visibility_filter || visibility_filter(ConfigAddress::from_parts(split_config_address(address)))) status.configs.push_back({.address = address});
     };
     const std::vector<GrayRelease> running = find_gray_members(db, name, *start);
     for (const GrayRelease& member : running) {
@@ -53,7 +53,7 @@ Result<RolloutStatus> Queries::get_rollout(const std::string& name, const Visibi
       status.reason = member.problem;
     }
     if (running.empty()) {
-      for (Rows rows = db.query(
+      for (RowCursor rows = db.query(
                "SELECT gray_key FROM change_log WHERE revision = ? AND gray_name = ? ORDER BY gray_key", *start, name);
            rows.next();)
         add(rows.get_string(0));

@@ -29,14 +29,14 @@ const ChangeRules* rules_with_steps(const ApplyContext& context, const ConfigAdd
 
 std::unexpected<Error> compat_protocol_error(const ApplyContext& context, const ConfigAddress& address) {
   const ChangeRules& rules = get_change_rules(context, address);
-  if (rules.team_has_steps)
+  if (rules.team_requires_steps)
     return fail(errors::TeamStepsRequiredOfOtherProtocol{.environment = describe_rules_scope(rules)}, kStepsRuleDetails);
   return fail(errors::StepsRequiredOfOtherProtocol{.environment = address.environment, .application = address.application},
               kStepsRuleDetails);
 }
 
 std::optional<GrayRelease> find_running_rollout(ApplyContext& context, const std::string& address) {
-  if (!context.cursor.gray_addresses.contains(address)) return std::nullopt;
+  if (!context.apply_state.gray_addresses.contains(address)) return std::nullopt;
   for (GrayRelease& entry : find_gray_releases(context.db, address)) {
     if (parse_rollout_revision(entry.name)) return std::move(entry);
   }
@@ -50,7 +50,7 @@ std::unexpected<Error> rollout_in_progress_error(const GrayRelease& running) {
 
 // Why steps would show nothing; empty if they are needed.
 std::string_view find_immediate_reason(const PlannedRelease& planned) {
-  if (!is_live(planned.before)) return "new";
+  if (!is_published(planned.before)) return "new";
   if (planned.has_same_text) return "same_content";
   return planned.has_no_instances ? "no_instances" : "";
 }
@@ -95,13 +95,13 @@ std::uint32_t manual_share(ApplyContext& context, const GrayRelease& changed) {
 
 void record_abandoned_rollout(ApplyContext& context, const GrayRelease& gray, const std::string& reason) {
   add_gray_to_change_log(context, AuditAction::gray_abandon, gray, reason);
-  context.audit_change(AuditAction::gray_abandon, gray.address, state::describe(gray),
+  context.audit_change(AuditAction::gray_abandon, gray.address, state::to_audit_json(gray),
                        to_json_string({{"name", gray.name}, {"comment", reason}}));
 }
 
 }  // namespace
 
-const RequiredSteps* RolloutGate::required_steps(const ConfigAddress& address) const {
+const RequiredRolloutSteps* RolloutGate::required_steps(const ConfigAddress& address) const {
   const ChangeRules* const rules = rules_with_steps(context_, address);
   if (rules == nullptr || commit_.is_rollback) return nullptr;
   const bool is_exempt = std::ranges::find(rules->exempt_applications, address.application) != rules->exempt_applications.end();
@@ -124,7 +124,7 @@ Result<> RolloutGate::plan_config(PlannedRelease& planned) {
   // Also if it is unchanged: the rollout would replace the content that the caller wants.
   if (running && has_rule) return join(planned, *running);
   if (!planned.unchanged) TRYV(check_change_allowed(context_, release.address));
-  if (!planned.unchanged && context_.cursor.gray_addresses.contains(address)) released_.insert(address);
+  if (!planned.unchanged && context_.apply_state.gray_addresses.contains(address)) released_.insert(address);
   // Jobs that synchronize by other protocols write the published content again and again.
   if (running && !(planned.unchanged && commit_.from_compat_protocol)) replace(*running);
   if (!planned.abandon_gray_revisions.empty()) {
@@ -168,18 +168,18 @@ Result<> RolloutGate::plan_start() {
   const ConfigAddress& first = to_start_.front()->release.address;
   if (to_start_.size() > kMaxConfigsPerRollout)
     return fail(errors::RolloutTooLarge{.count = to_start_.size(), .limit = kMaxConfigsPerRollout}, kStepsRuleDetails);
-  const Revision start = context_.cursor.position.revision + 1;
+  const Revision start = context_.apply_state.position.revision + 1;
   log::PutGrayRelease op;
-  op.set_name(rollout_name(start));
+  op.set_name(make_rollout_name(start));
   op.set_comment(commit_.comment);
   // The configs go together, and their teams may require different steps.
-  RequiredSteps steps = *required_steps(first);
+  RequiredRolloutSteps steps = *required_steps(first);
   for (const PlannedRelease* const planned : to_start_)
     steps = merge_required_steps(steps, *required_steps(planned->release.address));
   op.set_steps(serialize(steps.to_gray_steps()));
 
-  const AuditAction action = context_.action();
-  const std::string target = context_.target();
+  const AuditAction action = context_.audit_action();
+  const std::string target = context_.audit_target();
   contents_.reserve(to_start_.size());  // started_ points to them
   for (const PlannedRelease* const planned : to_start_) {
     const Release& release = planned->release;
@@ -196,13 +196,13 @@ Result<> RolloutGate::plan_start() {
     item.set_content(release.content.unchecked_bytes());
     item.set_md5(release.md5);
     item.set_sha256(release.sha256);
-    item.set_schema_revision(context_.cursor.schema_revision);  // the publish has checked them
+    item.set_schema_revision(context_.apply_state.schema_revision);  // the publish has checked them
     TRY(PlannedGrayRelease gray, plan_gray_release(context_, op, item.address(), &item, {.number = start}));
     if (!release.draft_author.empty()) gray.release.author = release.draft_author;
     started_.push_back(std::move(gray));
     add_rolling_out(context_.outcome, release, start);
   }
-  context_.set_action(action, target);
+  context_.set_audit_action(action, target);
   return {};
 }
 
@@ -212,7 +212,7 @@ void RolloutGate::start() {
     store_gray_release(context_, started_[i]);
     context_.outcome.set_created(false);  // it would mean a new config
     context_.db.execute("UPDATE gray_release SET draft = ?, warnings = ?, migration = ? WHERE key = ? AND name = ?",
-                    planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings, commit_.migration,
+                    planned.draft ? planned.draft->revision : Revision{0}, planned.release.warnings_json, commit_.migration,
                     planned.release.address_text, started_[i].release.name);
   }
   std::set<std::string> notified = released_;
@@ -256,7 +256,7 @@ Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelea
   const GrayRelease& gray = planned.release;
   const bool starts = !planned.before, is_rollout = parse_rollout_revision(gray.name).has_value();
   if (starts && is_rollout) return fail(errors::GrayNameOfRollout{.name = gray.name});
-  const ChangeRules* const rules = rules_with_steps(context, ConfigAddress::from_parts(split_address(gray.address)));
+  const ChangeRules* const rules = rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
   if (rules == nullptr) return {};
   const ErrorValue environment = describe_rules_scope(*rules);
   const bool has_content = planned.content != nullptr;
@@ -272,13 +272,13 @@ Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelea
                 kStepsRuleDetails);
   };
   // The number of instances is not known here, so a few of them may be all.
-  if (!gray.rule.has_audience() && gray.steps.instances > std::max<std::uint32_t>(1, rules->steps->instances))
+  if (!gray.rule.has_audience() && gray.steps.instances > std::max<std::uint32_t>(1, rules->steps->instance_count))
     return weak_steps_error();
   if (exceeds_manual_share(gray.steps)) {
     // Only steps that begin here, with all instances to choose from, show as much as those of the rule.
-    RequiredSteps planned_steps = RequiredSteps::from_gray_steps(gray.steps);
+    RequiredRolloutSteps planned_steps = RequiredRolloutSteps::from_gray_steps(gray.steps);
     if (gray.rule.slot_count() != 0) {
-      planned_steps.instances = 0;
+      planned_steps.instance_count = 0;
       planned_steps.shares.insert(planned_steps.shares.begin(), gray.rule.slot_count());
     }
     const bool is_as_required =
@@ -293,7 +293,7 @@ Result<> check_manual_gray_change(ApplyContext& context, const log::PutGrayRelea
 }
 
 Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& gray) {
-  const ChangeRules* const rules = rules_with_steps(context, ConfigAddress::from_parts(split_address(gray.address)));
+  const ChangeRules* const rules = rules_with_steps(context, ConfigAddress::from_parts(split_config_address(gray.address)));
   if (rules == nullptr) return {};
   const ErrorValue environment = describe_rules_scope(*rules);
   if (!parse_rollout_revision(gray.name))
@@ -306,11 +306,11 @@ Result<> check_manual_promotion(const ApplyContext& context, const GrayRelease& 
 std::string complete_rollout(ApplyContext& context, const GrayRelease& gray, Release& release) {
   Revision draft = 0;
   std::string migration;
-  if (Rows rows = context.db.query("SELECT draft, warnings, migration FROM gray_release WHERE key = ? AND name = ?",
+  if (RowCursor rows = context.db.query("SELECT draft, warnings, migration FROM gray_release WHERE key = ? AND name = ?",
                                    gray.address, gray.name);
       rows.next()) {
     draft = rows.get_uint(0);
-    release.warnings = rows.get_string(1);
+    release.warnings_json = rows.get_string(1);
     migration = rows.get_string(2);
   }
   if (draft != 0) context.db.execute("DELETE FROM draft WHERE key = ? AND revision = ?", gray.address, draft);

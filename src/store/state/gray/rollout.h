@@ -64,7 +64,7 @@ class RolloutGate {
 
  private:
   // The steps that the change of this config needs, unless it is harmless; null: none.
-  const RequiredSteps* required_steps(const ConfigAddress& address) const;
+  const RequiredRolloutSteps* required_steps(const ConfigAddress& address) const;
   Result<> plan_config(PlannedRelease& planned);
   void replace(const GrayRelease& gray);
   Result<> join(PlannedRelease& planned, const GrayRelease& running);

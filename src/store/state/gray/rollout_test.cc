@@ -14,7 +14,7 @@ class Rollouts : public ChangeRequests {
   Rollouts() {
     run_ok(require_approvals(0));
     run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-    log::Command rule = commands.make();
+    log::Command rule = commands.make_command();
     rule.mutable_put_environment()->set_name("prod");
     rule.mutable_put_environment()->set_steps(serialize(GraySteps::defaults()));
     run_ok(rule);
@@ -25,11 +25,11 @@ class Rollouts : public ChangeRequests {
     command.set_actor("li");
     const log::Outcome outcome = run_ok(command);
     EXPECT_EQ(outcome.rollout().start_revision(), outcome.revision());
-    return rollout_name(outcome.rollout().start_revision());
+    return make_rollout_name(outcome.rollout().start_revision());
   }
   log::Command publish_both() {
     log::Command command = commands.publish(kAddress, "a: 2\n");
-    CommandFactory::add(*command.mutable_publish_configs(), kOtherAddress, "b: 2\n");
+    CommandFactory::add_config(*command.mutable_publish_configs(), kOtherAddress, "b: 2\n");
     return command;
   }
   log::Command end_by_hand(const std::string& name, bool promote) {
@@ -44,7 +44,7 @@ class Rollouts : public ChangeRequests {
     return command;
   }
   log::Command change_gray(const std::string& name) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     set_address(*command.mutable_put_gray_release()->mutable_address(), kAddress);
     command.mutable_put_gray_release()->set_name(name);
     return command;
@@ -65,17 +65,17 @@ TEST_F(Rollouts, MakeOneGroupOfTheChangedConfigsAndPublishItInTheNameOfItsAuthor
   command.mutable_publish_configs()->set_comment("larger");
   command.mutable_publish_configs()->mutable_configs(0)->set_warnings(R"([{"code":"x"}])");
   const std::string name = start(command);
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ(gray_releases().at(0).steps, GraySteps::defaults());
   EXPECT_THAT(gray_releases().at(0).grouped_configs, testing::ElementsAre(kOtherAddress));
   EXPECT_EQ(status(name).phase, Phase::rolling_out);
 
   run_ok(end_by_leader(name, true));
-  EXPECT_EQ(release(kOtherAddress)->content.unchecked_bytes(), "b: 2\n");
-  EXPECT_EQ(release(kAddress)->author, "li");
-  EXPECT_EQ(release(kAddress)->draft_author, "");
-  EXPECT_EQ(release(kAddress)->comment, "larger");
-  EXPECT_EQ(release(kAddress)->warnings, R"([{"code":"x"}])");
+  EXPECT_EQ(find_release(kOtherAddress)->content.unchecked_bytes(), "b: 2\n");
+  EXPECT_EQ(find_release(kAddress)->author, "li");
+  EXPECT_EQ(find_release(kAddress)->draft_author, "");
+  EXPECT_EQ(find_release(kAddress)->comment, "larger");
+  EXPECT_EQ(find_release(kAddress)->warnings_json, R"([{"code":"x"}])");
   EXPECT_EQ(status(name).phase, Phase::published);
   EXPECT_EQ(status(name).configs.at(1).release_number, 2u);
   EXPECT_FALSE(queries.get_rollout(name, [](const ConfigAddress&) { return false; }));
@@ -84,7 +84,7 @@ TEST_F(Rollouts, MakeOneGroupOfTheChangedConfigsAndPublishItInTheNameOfItsAuthor
 TEST_F(Rollouts, LeaveOutNewConfigsAndThoseWithoutInstances) {
   log::Command command = publish_both();
   command.mutable_publish_configs()->mutable_configs(1)->set_has_no_instances(true);
-  CommandFactory::add(*command.mutable_publish_configs(), "prod/shop/default/new.yaml", "c: 1\n");
+  CommandFactory::add_config(*command.mutable_publish_configs(), "prod/shop/default/new.yaml", "c: 1\n");
   const log::Outcome outcome = run_ok(command);
   EXPECT_THAT(outcome.rollout().addresses(), testing::ElementsAre(kAddress));
   ASSERT_EQ(outcome.published_size(), 3);
@@ -110,7 +110,7 @@ TEST_F(Rollouts, RefuseASecondChangeButNotTheSameContent) {
   log::Command back = commands.publish(kAddress, "a: 1\n");
   back.mutable_publish_configs()->set_skip_unchanged(true);
   EXPECT_THAT(run(back), IsRejected(Code::conflict)) << "the rollout would replace this content";
-  EXPECT_EQ(rollout_name(run_ok(publish_both()).rollout().start_revision()), name);
+  EXPECT_EQ(make_rollout_name(run_ok(publish_both()).rollout().start_revision()), name);
   EXPECT_EQ(revision(), started);
 }
 
@@ -120,16 +120,16 @@ TEST_F(Rollouts, EndAsAWholeWithARollbackOrAnEmergency) {
   for (const log::Command& urgent : {emergency, commands.roll_back(kAddress, 1)}) {
     const std::string name = start(publish_both());
     EXPECT_FALSE(run_ok(urgent).has_rollout());
-    EXPECT_EQ(release(kAddress)->revision, revision());
+    EXPECT_EQ(find_release(kAddress)->revision, revision());
     EXPECT_THAT(gray_releases(kOtherAddress), testing::IsEmpty());
     EXPECT_EQ(status(name).phase, Phase::abandoned);
   }
 }
 
 TEST_F(Rollouts, CannotDeleteOrHideAConfigWithInstances) {
-  EXPECT_THAT(run(commands.remove(kAddress)), IsRejected(Code::permission_denied));
+  EXPECT_THAT(run(commands.delete_config(kAddress)), IsRejected(Code::permission_denied));
   EXPECT_THAT(run(commands.publish_uncompressed(kAddress, "a: 2\n")), IsRejected(Code::permission_denied));
-  log::Command unused = commands.remove(kAddress);
+  log::Command unused = commands.delete_config(kAddress);
   unused.mutable_delete_config()->set_has_no_instances(true);
   run_ok(unused);
 }
@@ -143,7 +143,7 @@ TEST_F(Rollouts, CannotBeSkippedByHandUnlessTheLeaderHasPausedThem) {
   run_ok(hold);
   EXPECT_THAT(run(end_by_hand(name, true)), IsRejected(Code::permission_denied));
 
-  log::Command pause = commands.make();
+  log::Command pause = commands.make_command();
   log::StepGrayRelease& step = *pause.mutable_step_gray_release();
   set_address(*step.mutable_address(), kAddress);
   step.set_name(name);
@@ -177,17 +177,17 @@ TEST_F(Rollouts, CloseTheirChangeRequestOnlyWhenTheyArePublished) {
   EXPECT_THAT(queries.list_due_change_requests(from_unix_ms(kStartTimeMs + 2'000'000)).value(), testing::IsEmpty());
   run_ok(end_by_leader(start(publish("li")), true));
   EXPECT_EQ(request().status, "published");
-  EXPECT_EQ(release(kAddress)->change_request, 1u);
+  EXPECT_EQ(find_release(kAddress)->change_request_id, 1u);
 }
 
 TEST(StepsOfARule, AreAsCarefulOnlyIfTheyNeverReachMoreAndEndNoEarlier) {
   using std::chrono::minutes;
-  const RequiredSteps usual = RequiredSteps::from_gray_steps(GraySteps::defaults());
+  const RequiredRolloutSteps usual = RequiredRolloutSteps::from_gray_steps(GraySteps::defaults());
   EXPECT_TRUE(satisfies_required_steps(usual, usual));
-  EXPECT_TRUE(satisfies_required_steps({.instances = 1, .interval = minutes(4)}, usual));
-  EXPECT_FALSE(satisfies_required_steps({.instances = 1, .interval = minutes(3)}, usual));
+  EXPECT_TRUE(satisfies_required_steps({.instance_count = 1, .interval = minutes(4)}, usual));
+  EXPECT_FALSE(satisfies_required_steps({.instance_count = 1, .interval = minutes(3)}, usual));
   EXPECT_FALSE(satisfies_required_steps({.shares = {100}, .interval = minutes(9)}, usual));
-  EXPECT_FALSE(satisfies_required_steps({.instances = 1, .shares = {5000, kGraySlotCount}, .interval = std::chrono::seconds(90)}, usual));
+  EXPECT_FALSE(satisfies_required_steps({.instance_count = 1, .shares = {5000, kGraySlotCount}, .interval = std::chrono::seconds(90)}, usual));
 }
 
 }  // namespace

@@ -13,8 +13,8 @@
 namespace cc::state {
 namespace {
 
-std::uint64_t hash_anchor_record(Database& state, std::uint64_t id) {
-  Rows rows = state.query(CC_ALL_AUDITS("id = ?1"), id);
+std::uint64_t hash_anchor_record(Database& state_db, std::uint64_t id) {
+  RowCursor rows = state_db.query(CC_ALL_AUDITS("id = ?1"), id);
   if (!rows.next()) return 0;
   const AuditRecord record = kAuditTable.read(rows);
   return crc32(fmt::format("{} {} {} {}", to_unix_ms(record.time), record.request_id, record.action, record.target));
@@ -34,17 +34,17 @@ struct NumberRange {
 };
 
 // The parts of `bounds` that have entries of the selected times, newest first.
-std::vector<NumberRange> filter_ranges_by_time(Database& index, const IndexReader::Selection& selection, NumberRange bounds) {
-  if (!selection.from && !selection.to) return {bounds};
+std::vector<NumberRange> filter_ranges_by_time(Database& index, const IndexReader::CandidateFilter& filter, NumberRange bounds) {
+  if (!filter.since && !filter.until) return {bounds};
   std::vector<NumberRange> ranges;
-  Rows rows = index.query(
+  RowCursor rows = index.query(
       "SELECT span FROM spans WHERE list = ? AND span BETWEEN ? AND ? AND newest >= ? AND oldest < ? ORDER BY span "
       "DESC",
-      std::to_underlying(selection.list), bounds.first / kEntriesPerSpan, bounds.last / kEntriesPerSpan,
-      to_unix_ms(selection.from.value_or(Timestamp::min())), to_unix_ms(selection.to.value_or(Timestamp::max())));
+      std::to_underlying(filter.list), bounds.first / kIndexEntriesPerTimeSpan, bounds.last / kIndexEntriesPerTimeSpan,
+      to_unix_ms(filter.since.value_or(Timestamp::min())), to_unix_ms(filter.until.value_or(Timestamp::max())));
   while (rows.next()) {
-    const std::uint64_t begin = rows.get_uint(0) * kEntriesPerSpan;
-    const NumberRange span{std::max(begin, bounds.first), std::min(begin + kEntriesPerSpan - 1, bounds.last)};
+    const std::uint64_t begin = rows.get_uint(0) * kIndexEntriesPerTimeSpan;
+    const NumberRange span{std::max(begin, bounds.first), std::min(begin + kIndexEntriesPerTimeSpan - 1, bounds.last)};
     if (ranges.empty() || ranges.back().first != span.last + 1) ranges.push_back(span);
     ranges.back().first = span.first;
   }
@@ -57,46 +57,46 @@ Path index_file_path(const Path& state_file) {
   return state_file.parent_path() / "index.db";
 }
 
-IndexPosition IndexPosition::read_latest(Database& state) {
+IndexPosition IndexPosition::read_latest(Database& state_db) {
   const std::uint64_t audit =
-      std::max(state.query_uint("SELECT max(id) FROM audit"), state.query_uint("SELECT max(id) FROM attempt"));
-  return {.last_ids = {state.query_uint("SELECT max(id) FROM release"), audit, state.query_uint("SELECT revision FROM position")},
+      std::max(state_db.query_uint("SELECT max(id) FROM audit"), state_db.query_uint("SELECT max(id) FROM attempt"));
+  return {.last_ids = {state_db.query_uint("SELECT max(id) FROM release"), audit, state_db.query_uint("SELECT revision FROM position")},
           .anchor_audit_id = audit,
-          .anchor_hash = hash_anchor_record(state, audit)};
+          .anchor_hash = hash_anchor_record(state_db, audit)};
 }
 
-bool IndexPosition::matches(Database& state) const {
-  return hash_anchor_record(state, anchor_audit_id) == anchor_hash;
+bool IndexPosition::matches_history(Database& state_db) const {
+  return hash_anchor_record(state_db, anchor_audit_id) == anchor_hash;
 }
 
-IndexReader::IndexReader(Database& index, Database& state) {
+IndexReader::IndexReader(Database& index_db, Database& state_db) {
   const IndexPosition position = translate_index_errors([&] {
-    Rows rows = index.query("SELECT release, audit, revision, witness, witness_hash FROM position WHERE format = ?",
-                            kIndexFormat);
+    RowCursor rows = index_db.query("SELECT release, audit, revision, witness, witness_hash FROM position WHERE format = ?",
+                            kIndexFormatVersion);
     if (!rows.next()) return IndexPosition{};
     return IndexPosition{{rows.get_uint(0), rows.get_uint(1), rows.get_uint(2)}, rows.get_uint(3), rows.get_uint(4)};
   });
-  if (!position.matches(state)) return;
-  index_ = &index;
+  if (!position.matches_history(state_db)) return;
+  index_ = &index_db;
   last_ids_ = position.last_ids;
 }
 
-void IndexReader::for_each_candidate_range(const Selection& selection,
+void IndexReader::for_each_candidate_range(const CandidateFilter& filter,
                        const std::function<bool(std::uint64_t first, std::uint64_t last)>& visitor) const {
-  const std::uint64_t before = std::min(selection.before_id, kMaxEntryId), last_indexed = last_indexed_id(selection.list);
-  if (before == 0 || selection.after_id >= before - 1) return;
-  if (before - 1 > last_indexed && !visitor(std::max(last_indexed, selection.after_id) + 1, before - 1)) return;
-  if (selection.after_id >= last_indexed) return;
-  const NumberRange indexed{selection.after_id + 1, std::min(last_indexed, before - 1)};
-  const std::uint64_t base = entry_row_id(selection.list, 0);
-  for (const NumberRange range : translate_index_errors([&] { return filter_ranges_by_time(*index_, selection, indexed); })) {
-    if (selection.query.empty()) {
+  const std::uint64_t before = std::min(filter.before_id, kMaxEntryId), last_indexed = last_indexed_id(filter.list);
+  if (before == 0 || filter.after_id >= before - 1) return;
+  if (before - 1 > last_indexed && !visitor(std::max(last_indexed, filter.after_id) + 1, before - 1)) return;
+  if (filter.after_id >= last_indexed) return;
+  const NumberRange indexed{filter.after_id + 1, std::min(last_indexed, before - 1)};
+  const std::uint64_t base = index_row_id(filter.list, 0);
+  for (const NumberRange range : translate_index_errors([&] { return filter_ranges_by_time(*index_, filter, indexed); })) {
+    if (filter.fts_query.empty()) {
       if (!visitor(range.first, range.last)) return;
       continue;
     }
-    Rows rows = translate_index_errors([&] {
+    RowCursor rows = translate_index_errors([&] {
       return index_->query("SELECT rowid FROM terms WHERE terms MATCH ? AND rowid BETWEEN ? AND ? ORDER BY rowid DESC",
-                           selection.query, base + range.first, base + range.last);
+                           filter.fts_query, base + range.first, base + range.last);
     });
     while (translate_index_errors([&] { return rows.next(); })) {
       const std::uint64_t number = rows.get_uint(0) - base;
@@ -105,4 +105,4 @@ void IndexReader::for_each_candidate_range(const Selection& selection,
   }
 }
 
-}  // namespace cc::state
+}  // namespace cc::state_db

@@ -22,8 +22,8 @@ class SearchIndex : public StateTest {
  protected:
   void catch_up() {
     for (int steps = 0; steps < 1000; ++steps) {
-      const IndexWriter::Progress progress = writer.step().value();
-      if (progress.lag == 0 && !progress.is_rebuilding) return;
+      const IndexWriter::Progress progress = writer.index_next_batch().value();
+      if (progress.pending_entry_count == 0 && !progress.is_rebuilding) return;
     }
     FAIL() << "it does not catch up";
   }
@@ -32,7 +32,7 @@ class SearchIndex : public StateTest {
   Queries without_index() {
     const Path copy = other_directory_.path() / "state.db";
     std::filesystem::remove(copy);
-    EXPECT_TRUE(state->begin_snapshot().value()->write(copy));
+    EXPECT_TRUE(state->begin_snapshot().value()->write_to(copy));
     return Queries(copy);
   }
 
@@ -45,17 +45,17 @@ class SearchIndex : public StateTest {
       const auto found = in.list_configs(filter, page, count).value();
       for (const ConfigSearchResult& config : found.items)
         keys.push_back(config.address_text);
-      if (page.cursor = found.next; page.cursor.empty()) return keys;
+      if (page.cursor = found.next_cursor; page.cursor.empty()) return keys;
     }
   }
   std::vector<std::string> search(std::string text) {
     return search(queries, text_filter(std::move(text), ConfigFilter::SearchTarget::all));
   }
   static ConfigFilter text_filter(std::string text, ConfigFilter::SearchTarget in) {
-    return {.environment = {}, .application = {}, .cluster = {}, .prefix = {}, .text = std::move(text), .search_in = in};
+    return {.environment = {}, .application = {}, .cluster = {}, .name_prefix = {}, .search_text = std::move(text), .search_target = in};
   }
 
-  std::size_t candidates(const IndexReader::Selection& selection) {
+  std::size_t candidates(const IndexReader::CandidateFilter& selection) {
     Database index(index_file_path(file), Database::OpenMode::read), database(file, Database::OpenMode::read);
     const IndexReader reader(index, database);
     const std::uint64_t latest = reader.last_indexed_id(selection.list);
@@ -92,7 +92,7 @@ TEST_F(SearchIndex, FindsWhatASearchOfAllContentsFinds) {
     const std::string content = fmt::format("{}:\n  {}: [{}, {}]\n  k: {}\n", outer, inner, word(), word(), value);
     const std::string config = fmt::format("{}/app{}/default/{}.yaml", i % 2 == 0 ? "dev" : "prod", i % 7, name);
     run_ok(commands.publish(config, content));
-    if (i % 9 == 0) run_ok(commands.remove(config));
+    if (i % 9 == 0) run_ok(commands.delete_config(config));
     if (i == 30 || i == 50) catch_up();  // the newest ones are not in it
     texts.insert(texts.end(), {outer + "." + inner + "[1]", outer + ".k=" + value.substr(0, 6), name + ".ya",
                                content.substr(random() % content.size(), 1 + random() % 12)});
@@ -120,14 +120,14 @@ TEST_F(SearchIndex, LooksOnlyAtConfigsWithTheWords) {
   EXPECT_EQ(search("IMEOU").size(), 2100u);
 
   ConfigFilter single_filter = text_filter("timeout", ConfigFilter::SearchTarget::all);
-  single_filter.scopes = {{"", "app7"}, {"dev", ""}};
+  single_filter.visible_scopes = {{"", "app7"}, {"dev", ""}};
   EXPECT_THAT(search(queries, single_filter), ElementsAre("prod/app7/default/a.yaml"));
 }
 
 TEST_F(SearchIndex, HasTheNameOfASecretConfigButNotItsContent) {
   run_ok(commands.publish(kAddress, "password: swordfish\n"));
   catch_up();
-  const IndexReader::Selection password{.list = IndexedList::releases, .query = "swordf"};
+  const IndexReader::CandidateFilter password{.list = IndexedList::releases, .fts_query = "swordf"};
   EXPECT_EQ(candidates(password), 1u);
 
   run_ok(commands.publish_uncompressed(kAddress, "password: swordfish\n"));
@@ -144,30 +144,30 @@ TEST_F(SearchIndex, DropsReplacedReleases) {
     publish_many(10, 100 * round);
     catch_up();
     // Their audit records are indexed too, and would soon be the larger part.
-    log::Command purge = commands.make();
-    purge.mutable_purge_history()->set_max_audit_id(audit().at(1).id);
+    log::Command purge = commands.make_command();
+    purge.mutable_purge_history()->set_max_audit_id(audit_records().at(1).id);
     run_ok(purge);
   }
-  EXPECT_LT(candidates({.list = IndexedList::releases, .query = "timeou"}), 150u);
+  EXPECT_LT(candidates({.list = IndexedList::releases, .fts_query = "timeou"}), 150u);
   EXPECT_EQ(search("timeout").size(), 10u);
 }
 
 TEST_F(SearchIndex, IsNotUsedForAnotherHistory) {
   const Path before = directory.path() / "before.db";
-  ASSERT_TRUE(state->begin_snapshot().value()->write(before));
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(before));
   run_ok(commands.publish(kAddress, "color: green\n"));
   catch_up();
   ASSERT_TRUE(state->restore(before));
   run_ok(commands.publish(kAddress, "color: yellow\n"));  // with the same id
   EXPECT_THAT(search("yellow"), ElementsAre(kAddress));
   catch_up();
-  EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "yellow"}), 1u);
+  EXPECT_EQ(candidates({.list = IndexedList::releases, .fts_query = "yellow"}), 1u);
 }
 
 TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
   run_ok(commands.publish(kAddress, "color: green\n"));
   for (const bool is_lost : {false, true}) {
-    ASSERT_TRUE(IndexWriter(file).step());  // and closed
+    ASSERT_TRUE(IndexWriter(file).index_next_batch());  // and closed
     if (is_lost) {
       std::filesystem::remove(index_file_path(file));
     } else {
@@ -176,8 +176,8 @@ TEST_F(SearchIndex, IsBuiltAgainIfItIsDamagedOrLost) {
     }
     EXPECT_THAT(search(Queries(file), text_filter("green", ConfigFilter::SearchTarget::all)), ElementsAre(kAddress));
     IndexWriter next(file);
-    EXPECT_TRUE(next.step() || next.step());
-    EXPECT_EQ(candidates({.list = IndexedList::releases, .query = "green"}), 1u);
+    EXPECT_TRUE(next.index_next_batch() || next.index_next_batch());
+    EXPECT_EQ(candidates({.list = IndexedList::releases, .fts_query = "green"}), 1u);
   }
 }
 
@@ -185,7 +185,7 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
   for (int i = 0; i < 700; ++i) {
     log::Command command =
         i % 50 == 7
-            ? commands.remove("dev/none/default/a")
+            ? commands.delete_config("dev/none/default/a")
             : commands.publish(fmt::format("{}/app{}/default/a{}.yaml", i % 3 == 0 ? "dev" : "prod", i % 20, i % 2),
                                fmt::format("a: {}\n", i));
     command.set_actor(i % 100 == 5 ? "rare" : "usual");
@@ -201,30 +201,30 @@ TEST_F(SearchIndex, SelectsTheAuditRecordsAndChangesThatAScanSelects) {
       const auto found = in.list_audit_records(filter, page).value();
       for (const AuditRecord& record : found.items)
         ids.push_back(record.id);
-      if (page.cursor = found.next; page.cursor.empty()) return ids;
+      if (page.cursor = found.next_cursor; page.cursor.empty()) return ids;
     }
   };
   const auto with = [](auto member, auto value, AuditFilter filter = {}) { return filter.*member = value, filter; };
-  const AuditFilter rare_filter = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::from, late);
+  const AuditFilter rare_filter = with(&AuditFilter::actor, "rare"), since_late = with(&AuditFilter::start_time, late);
   for (const AuditFilter& filter :
-       {rare_filter, since_late, with(&AuditFilter::to, early), with(&AuditFilter::to, late, rare_filter),
+       {rare_filter, since_late, with(&AuditFilter::end_time, early), with(&AuditFilter::end_time, late, rare_filter),
         with(&AuditFilter::outcome, "not_found"), with(&AuditFilter::action, "cluster.create"),
         with(&AuditFilter::target, "dev"), with(&AuditFilter::target, "app3"), with(&AuditFilter::target, "prod/app1"),
-        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes, true, rare_filter)}) {
+        with(&AuditFilter::target, "prod/app1/default/a"), with(&AuditFilter::config_changes_only, true, rare_filter)}) {
     EXPECT_FALSE(records(plain, filter).empty());
     EXPECT_EQ(records(queries, filter), records(plain, filter));
   }
-  EXPECT_LT(candidates({.list = IndexedList::audit, .query = build_audit_query(rare_filter)}), 20u);
-  EXPECT_LE(candidates({.list = IndexedList::audit, .from = late}), kEntriesPerSpan);
+  EXPECT_LT(candidates({.list = IndexedList::audit, .fts_query = build_audit_index_query(rare_filter)}), 20u);
+  EXPECT_LE(candidates({.list = IndexedList::audit, .since = late}), kIndexEntriesPerTimeSpan);
 
-  const auto revisions = [](const Queries& in, const ChangeFilter& filter) {
+  const auto revisions = [](const Queries& in, const RecentChangeFilter& filter) {
     std::vector<Revision> all;
     for (const auto& change : in.list_recent_changes(filter, {.limit = 1000, .cursor = {}}).value().items)
       all.push_back(change.revision);
     return all;
   };
-  for (const ChangeFilter& filter : {ChangeFilter{.author = "rare"}, ChangeFilter{.until = early},
-                                     ChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
+  for (const RecentChangeFilter& filter : {RecentChangeFilter{.author = "rare"}, RecentChangeFilter{.until = early},
+                                     RecentChangeFilter{.scopes = {{"dev", ""}, {"prod", "app1"}}, .since = early}}) {
     EXPECT_FALSE(revisions(plain, filter).empty());
     EXPECT_EQ(revisions(queries, filter), revisions(plain, filter));
   }

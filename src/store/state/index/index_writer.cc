@@ -45,7 +45,7 @@ struct IndexBatch {
   std::uint64_t content_bytes = 0;
 
   void add_time(IndexedList list, std::uint64_t number, Timestamp time) {
-    auto& [oldest, latest] = spans.try_emplace({list, number / kEntriesPerSpan}, time, time).first->second;
+    auto& [oldest, latest] = spans.try_emplace({list, number / kIndexEntriesPerTimeSpan}, time, time).first->second;
     oldest = std::min(oldest, time);
     latest = std::max(latest, time);
   }
@@ -55,7 +55,7 @@ struct IndexBatch {
 
 std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
   std::uint64_t count = 0;
-  Rows ids = state.query(
+  RowCursor ids = state.query(
       "SELECT r.id, c.key, c.release = r.id AND NOT r.deleted, r.secret FROM release r CROSS JOIN config c "
       "ON c.number = r.config WHERE r.id > ? ORDER BY r.id",
       after);
@@ -64,12 +64,12 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
     if (ids.get_bool(2)) {
       ReleasePtr release;
       if (!ids.get_bool(3)) {
-        Rows row = select_releases<" FROM release WHERE id = ?">(state, id);
-        if (row.next()) release = read_release(state, row, ids.get_view(1));
+        RowCursor row = select_releases<" FROM release WHERE id = ?">(state, id);
+        if (row.next()) release = read_release(state, row, ids.get_string_view(1));
       }
       std::optional<std::string_view> content;
       if (release) content = release->content.unchecked_bytes();
-      batch.entries.emplace_back(entry_row_id(IndexedList::releases, id), build_config_terms(ids.get_view(1), content));
+      batch.entries.emplace_back(index_row_id(IndexedList::releases, id), build_config_index_terms(ids.get_string_view(1), content));
       batch.content_bytes += content.value_or("").size();
     }
     if (++count == kRowsPerStep || batch.content_bytes >= kBytesPerStep) return id;
@@ -79,9 +79,9 @@ std::optional<std::uint64_t> read_releases_to_index(Database& state, std::uint64
 
 std::optional<std::uint64_t> read_records_to_index(Database& state, std::uint64_t after, IndexBatch& batch) {
   std::uint64_t count = 0;
-  for (Rows rows = state.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after); rows.next();) {
+  for (RowCursor rows = state.query(CC_ALL_AUDITS("id > ?1") " ORDER BY id", after); rows.next();) {
     const AuditRecord record = kAuditTable.read(rows);
-    batch.entries.emplace_back(entry_row_id(IndexedList::audit, record.id), build_audit_terms(record));
+    batch.entries.emplace_back(index_row_id(IndexedList::audit, record.id), build_audit_index_terms(record));
     batch.add_time(IndexedList::audit, record.id, record.time);
     if (++count == kRowsPerStep) return record.id;
   }
@@ -90,17 +90,17 @@ std::optional<std::uint64_t> read_records_to_index(Database& state, std::uint64_
 
 std::optional<std::uint64_t> read_changes_to_index(Database& state, Revision after, IndexBatch& batch) {
   std::uint64_t count = 0;
-  Rows rows = state.query(
+  RowCursor rows = state.query(
       "SELECT revision, environment, application, author, time FROM change_log WHERE revision > ? ORDER BY revision",
       after);
   for (Revision last = after; rows.next(); ++count) {
     if (const Revision revision = rows.get_uint(0); revision != last) {
       if (count >= kRowsPerStep) return last;
       last = revision;
-      batch.entries.emplace_back(entry_row_id(IndexedList::changes, revision), "");
+      batch.entries.emplace_back(index_row_id(IndexedList::changes, revision), "");
     }
-    batch.entries.back().second += build_change_terms(rows.get_view(1), rows.get_view(2), rows.get_view(3)) + ' ';
-    batch.add_time(IndexedList::changes, last, rows.get_time(4));
+    batch.entries.back().second += build_change_index_terms(rows.get_string_view(1), rows.get_string_view(2), rows.get_string_view(3)) + ' ';
+    batch.add_time(IndexedList::changes, last, rows.get_timestamp(4));
   }
   return std::nullopt;
 }
@@ -130,7 +130,7 @@ IndexBatch read_index_batch(Database& state, const IndexPosition& latest, std::u
   IndexBatch batch;
   const auto [release, record, revision] = stored.position.last_ids;
   stored.position = latest;
-  ListPositions& last_ids = stored.position.last_ids;
+  LastIdsByList& last_ids = stored.position.last_ids;
   last_ids = {read_releases_to_index(state, release, batch).value_or(last_ids[0]),
            read_records_to_index(state, record, batch).value_or(last_ids[1]),
            read_changes_to_index(state, revision, batch).value_or(last_ids[2])};
@@ -149,8 +149,8 @@ std::optional<StoredIndex> read_stored_index(Database& index, std::string_view p
   if (!index.query("SELECT 1 FROM sqlite_master WHERE name = ?", fmt::format("{}position", prefix)).next())
     return std::nullopt;
   SQLite::Statement statement = index.prepare(fmt::format("SELECT * FROM {}position", prefix));
-  Rows rows(statement);
-  if (!rows.next() || rows.get_uint(0) != kIndexFormat) return std::nullopt;
+  RowCursor rows(statement);
+  if (!rows.next() || rows.get_uint(0) != kIndexFormatVersion) return std::nullopt;
   return StoredIndex{.position = {{rows.get_uint(1), rows.get_uint(2), rows.get_uint(3)}, rows.get_uint(4), rows.get_uint(5)},
                      .first_release = rows.get_uint(6),
                      .weight = rows.get_uint(7),
@@ -177,7 +177,7 @@ void create_index(Database& index, std::string_view prefix) {
 void write_index_batch(Database& index, std::string_view prefix, const IndexBatch& batch, const StoredIndex& stored) {
   SQLite::Statement entry = index.prepare(fmt::format("INSERT INTO {}terms (rowid, text) VALUES (?, ?)", prefix));
   for (const auto& [row, terms] : batch.entries) {
-    const Rows reset_after(entry);
+    const RowCursor reset_after(entry);
     entry.bind(1, static_cast<std::int64_t>(row));
     entry.bindNoCopy(2, terms);
     entry.exec();
@@ -192,7 +192,7 @@ void write_index_batch(Database& index, std::string_view prefix, const IndexBatc
   index.execute_script(
       fmt::format("DELETE FROM {0}position; INSERT INTO {0}position VALUES ({1}, {2}, {3}, {4}, {5}, {6}, {7}, "
                   "{8}, {9}, {10})",
-                  prefix, kIndexFormat, position.last_ids[0], position.last_ids[1], position.last_ids[2], position.anchor_audit_id, position.anchor_hash,
+                  prefix, kIndexFormatVersion, position.last_ids[0], position.last_ids[1], position.last_ids[2], position.anchor_audit_id, position.anchor_hash,
                   stored.first_release, stored.weight, stored.recheck_weight, stored.needs_rebuild));
 }
 
@@ -204,7 +204,7 @@ void replace_current_index(Database& index) {
 }
 
 // A state with less than the index has another history, of which the index has nothing.
-std::uint64_t entries_between(const ListPositions& indexed, const ListPositions& latest) {
+std::uint64_t entries_between(const LastIdsByList& indexed, const LastIdsByList& latest) {
   std::uint64_t count = 0;
   for (std::size_t list = 0; list < kIndexedListCount; ++list)
     count += latest[list] - (indexed[list] <= latest[list] ? indexed[list] : 0);
@@ -227,7 +227,7 @@ struct IndexWriter::Impl {
   std::atomic<bool> is_corrupt = false;  // also queries can find that
   const CorruptionListener corruption_listener{file, [this](const std::string&) { is_corrupt = true; }};
   std::unique_ptr<Database> index;  // null after an error
-  ListPositions indexed{};          // after the last step
+  LastIdsByList indexed{};          // after the last step
 };
 
 void IndexWriter::Impl::open() {
@@ -251,7 +251,7 @@ StoredIndex IndexWriter::Impl::advance(std::string_view prefix, IndexPosition& l
   {
     const auto state = states.acquire({});
     latest = IndexPosition::read_latest(*state);
-    is_new = !stored || !stored->position.matches(*state);
+    is_new = !stored || !stored->position.matches_history(*state);
     if (is_new) stored = StoredIndex{.first_release = latest.last_ids[0]};
     if (!is_new && stored->position.last_ids == latest.last_ids) return *stored;
     batch = read_index_batch(*state, latest, max_stale_bytes, *stored);
@@ -266,12 +266,12 @@ IndexWriter::Progress IndexWriter::Impl::step() {
   index->execute_script("BEGIN");
   IndexPosition latest;
   const StoredIndex current = advance(kCurrentIndex, latest);
-  Progress progress{.lag = entries_between(current.position.last_ids, latest.last_ids), .revision = latest.last_ids[2]};
+  Progress progress{.pending_entry_count = entries_between(current.position.last_ids, latest.last_ids), .revision = latest.last_ids[2]};
   progress.is_rebuilding = current.needs_rebuild;
   bool was_replaced = false;
   if (!progress.is_rebuilding) {
     drop_index(*index, kNextIndex);
-  } else if (progress.lag == 0 && advance(kNextIndex, latest).position.last_ids == latest.last_ids) {
+  } else if (progress.pending_entry_count == 0 && advance(kNextIndex, latest).position.last_ids == latest.last_ids) {
     replace_current_index(*index);
     was_replaced = true;
   }
@@ -285,7 +285,7 @@ IndexWriter::IndexWriter(Path state_file, std::uint64_t max_stale_bytes)
     : impl_(std::make_unique<Impl>(std::move(state_file), max_stale_bytes)) {}
 IndexWriter::~IndexWriter() = default;
 
-Result<IndexWriter::Progress> IndexWriter::step() {
+Result<IndexWriter::Progress> IndexWriter::index_next_batch() {
   auto progress = catch_sqlite_errors(impl_->file, [&]() -> Result<Progress> { return impl_->step(); });
   if (progress) return progress;
   impl_->index.reset();
@@ -293,7 +293,7 @@ Result<IndexWriter::Progress> IndexWriter::step() {
   return progress;
 }
 
-Result<std::uint64_t> IndexWriter::lag() const {
+Result<std::uint64_t> IndexWriter::count_pending_entries() const {
   return catch_sqlite_errors(impl_->states.file(), [&]() -> Result<std::uint64_t> {
     return entries_between(impl_->indexed, IndexPosition::read_latest(*impl_->states.acquire({})).last_ids);
   });

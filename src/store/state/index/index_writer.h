@@ -19,15 +19,15 @@ class IndexWriter {
   ~IndexWriter();
 
   struct Progress {
-    std::uint64_t lag = 0;  // releases, audit records and revisions that the index lacks
+    std::uint64_t pending_entry_count = 0;  // releases, audit records and revisions that the index lacks
     bool is_rebuilding = false;
     std::uint64_t revision = 0;  // of the state
   };
   // Works for some tens of milliseconds at most. Creates the index if it is missing, damaged, or of another history.
   // Call it again after an error.
-  Result<Progress> step();
+  Result<Progress> index_next_batch();
   // Progress::lag for a time without steps: it counts from the last one that has succeeded. Reads only the state.
-  Result<std::uint64_t> lag() const;
+  Result<std::uint64_t> count_pending_entries() const;
 
  private:
   struct Impl;

@@ -59,7 +59,7 @@ std::string join_with_and(std::vector<std::string> queries) {
   return queries.empty() ? "" : fmt::format("({})", fmt::join(queries, " AND "));
 }
 
-std::string build_scope_query(TermKind kind, const Scopes& scopes) {
+std::string build_scope_query(TermKind kind, const ScopeSet& scopes) {
   if (scopes.contains({"", ""}) || scopes.size() > kMaxQueryScopes) return "";
   std::vector<std::string> terms{make_term(kind)};  // no entry has it, and the list must not be empty
   for (const auto& [environment, application] : scopes)
@@ -121,8 +121,8 @@ std::vector<std::string_view> target_prefixes(std::string_view target) {
 
 }  // namespace
 
-std::string build_config_terms(std::string_view address, std::optional<std::string_view> content) {
-  const AddressParts parts = split_address(address);
+std::string build_config_index_terms(std::string_view address, std::optional<std::string_view> content) {
+  const ConfigAddressParts parts = split_config_address(address);
   const std::string scope_terms = build_scope_terms(TermKind::config_scope, parts.environment, parts.application);
   std::string terms = scope_terms;
   boost::unordered_flat_set<std::uint64_t> known;
@@ -147,13 +147,13 @@ std::string build_config_terms(std::string_view address, std::optional<std::stri
   return terms;
 }
 
-std::string build_secret_query(const Scopes& scopes) {
+std::string build_secret_index_query(const ScopeSet& scopes) {
   return join_with_and({build_scope_query(TermKind::config_scope, scopes), make_term(TermKind::secret)});
 }
 
-std::string build_config_query(const Scopes& scopes, std::span<const std::string> texts) {
+std::string build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts) {
   std::vector<std::string> words;
-  for (const std::string& text : texts) {
+  for (const std::string& text : search_texts) {
     for_each_indexed_word(text, [&](std::string_view word) {
       words.push_back(build_word_query(word));
       return words.size() < kMaxQueryWords;
@@ -165,21 +165,21 @@ std::string build_config_query(const Scopes& scopes, std::span<const std::string
   return join_with_and({build_scope_query(TermKind::config_scope, scopes), std::move(word_query)});
 }
 
-std::string build_audit_terms(const AuditRecord& record) {
+std::string build_audit_index_terms(const AuditRecord& record) {
   std::vector<std::string> terms{make_term(TermKind::actor, record.actor), make_term(TermKind::action, record.action),
                                  make_term(TermKind::outcome, record.outcome)};
   const std::string target = record.target + '/';
   for (const std::string_view prefix : target_prefixes(target))
     terms.push_back(make_term(TermKind::target, prefix));
   for (const std::string& application : affected_applications(record))
-    terms.push_back(make_term(TermKind::target, fmt::format("{}/{}/", split_address(target).environment, application)));
+    terms.push_back(make_term(TermKind::target, fmt::format("{}/{}/", split_config_address(target).environment, application)));
   if (is_emergency_change(record)) terms.push_back(make_term(TermKind::emergency));
   if (is_config_change(record)) terms.push_back(make_term(TermKind::config_change));
   if (is_team_change(record)) terms.push_back(make_term(TermKind::team_change));
   return fmt::format("{}", fmt::join(terms, " "));
 }
 
-std::string build_audit_query(const AuditFilter& filter) {
+std::string build_audit_index_query(const AuditFilter& filter) {
   const auto if_present = [](TermKind kind, std::string_view value) { return value.empty() ? "" : make_term(kind, value); };
   const auto if_set = [](TermKind kind, bool is_set) { return is_set ? make_term(kind) : ""; };
   const std::string target_prefix = filter.target_prefix();
@@ -187,16 +187,16 @@ std::string build_audit_query(const AuditFilter& filter) {
   return join_with_and(
       {if_present(TermKind::actor, filter.actor), if_present(TermKind::action, filter.action),
        if_present(TermKind::outcome, filter.outcome), if_present(TermKind::target, prefixes.empty() ? "" : prefixes.back()),
-       if_set(TermKind::emergency, filter.emergency), if_set(TermKind::config_change, filter.config_changes),
-       if_set(TermKind::team_change, filter.team_changes)});
+       if_set(TermKind::emergency, filter.emergencies_only), if_set(TermKind::config_change, filter.config_changes_only),
+       if_set(TermKind::team_change, filter.team_changes_only)});
 }
 
-std::string build_change_terms(std::string_view environment, std::string_view application, std::string_view author) {
+std::string build_change_index_terms(std::string_view environment, std::string_view application, std::string_view author) {
   return fmt::format("{} {}", build_scope_terms(TermKind::change_scope, environment, application),
                      make_term(TermKind::author, author));
 }
 
-std::string build_change_query(const Scopes& scopes, std::string_view author) {
+std::string build_change_index_query(const ScopeSet& scopes, std::string_view author) {
   return join_with_and(
       {build_scope_query(TermKind::change_scope, scopes), author.empty() ? "" : make_term(TermKind::author, author)});
 }

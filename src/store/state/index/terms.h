@@ -19,7 +19,7 @@
 namespace cc::state {
 
 // Raise it with each change of the terms or of the tables: nodes then build their index again.
-inline constexpr std::uint64_t kIndexFormat = 1;
+inline constexpr std::uint64_t kIndexFormatVersion = 1;
 
 // The entries of a list have numbers that only grow.
 enum class IndexedList : unsigned char {
@@ -28,27 +28,27 @@ enum class IndexedList : unsigned char {
   changes,   // by revision
 };
 inline constexpr std::size_t kIndexedListCount = 3;
-using ListPositions = std::array<std::uint64_t, kIndexedListCount>;  // by list
+using LastIdsByList = std::array<std::uint64_t, kIndexedListCount>;  // by list
 
 // The row of an entry in the table of terms.
-constexpr std::uint64_t entry_row_id(IndexedList list, std::uint64_t number) {
-  return std::uint64_t{std::to_underlying(list)} << 56 | number;
+constexpr std::uint64_t index_row_id(IndexedList list, std::uint64_t entry_id) {
+  return std::uint64_t{std::to_underlying(list)} << 56 | entry_id;
 }
 // The index knows the oldest and the newest time of so many consecutive numbers.
-inline constexpr std::uint64_t kEntriesPerSpan = 256;
+inline constexpr std::uint64_t kIndexEntriesPerTimeSpan = 256;
 
 // Terms are separated by blanks. Queries are expressions of FTS5; "" finds all.
 
 // `content`: nothing for a secret config.
-std::string build_config_terms(std::string_view address, std::optional<std::string_view> content);
-std::string build_secret_query(const Scopes& scopes);
-// For the configs that have each of `texts` in their key or content, in upper or lower case.
-std::string build_config_query(const Scopes& scopes, std::span<const std::string> texts);
+std::string build_config_index_terms(std::string_view address, std::optional<std::string_view> content);
+std::string build_secret_index_query(const ScopeSet& scopes);
+// For the configs that have each of `search_texts` in their key or content, in upper or lower case.
+std::string build_config_index_query(const ScopeSet& scopes, std::span<const std::string> search_texts);
 
-std::string build_audit_terms(const AuditRecord& record);
-std::string build_audit_query(const AuditFilter& filter);
+std::string build_audit_index_terms(const AuditRecord& record);
+std::string build_audit_index_query(const AuditFilter& filter);
 
-std::string build_change_terms(std::string_view environment, std::string_view application, std::string_view author);
-std::string build_change_query(const Scopes& scopes, std::string_view author);
+std::string build_change_index_terms(std::string_view environment, std::string_view application, std::string_view author);
+std::string build_change_index_query(const ScopeSet& scopes, std::string_view author);
 
 }  // namespace cc::state

@@ -25,34 +25,34 @@ std::optional<std::string> next_seek_target(std::string_view address, std::size_
 
 }  // namespace
 
-std::string AddressRange::start_address(const std::string& after) const {
-  if (!after.empty()) return after + '\0';  // the first text after the key
+std::string AddressRange::start_address(const std::string& after_address) const {
+  if (!after_address.empty()) return after_address + '\0';  // the first text after the key
   std::string from;
   for (const std::string* expected : filter_segments(filter_)) {
     if (expected->empty()) return from;
     from += *expected + '/';
   }
-  return from + filter_.prefix;
+  return from + filter_.name_prefix;
 }
 
 bool AddressRange::matches_parts(std::string_view address) const {
-  const AddressParts parts = split_address(address);
+  const ConfigAddressParts parts = split_config_address(address);
   return matches_segment(filter_.environment, parts.environment) && matches_segment(filter_.application, parts.application) &&
-         matches_segment(filter_.cluster, parts.cluster) && parts.name.starts_with(filter_.prefix);
+         matches_segment(filter_.cluster, parts.cluster) && parts.name.starts_with(filter_.name_prefix);
 }
 
 bool AddressRange::matches_text(std::string_view address) const {
-  return filter_.search_in != ConfigFilter::SearchTarget::names || address.contains(filter_.text);
+  return filter_.search_target != ConfigFilter::SearchTarget::names || address.contains(filter_.search_text);
 }
 
-std::optional<std::string> AddressRange::next_match(std::string_view address) const {
+std::optional<std::string> AddressRange::next_candidate_address(std::string_view address) const {
   std::size_t head = 0;  // the key matches up to this position
   for (const std::string* expected : filter_segments(filter_)) {
     const std::size_t slash = address.find('/', head);
     if (!expected->empty() && address.substr(head, slash - head) != *expected) return next_seek_target(address, head, *expected + '/');
     head = slash + 1;
   }
-  return next_seek_target(address, head, filter_.prefix);
+  return next_seek_target(address, head, filter_.name_prefix);
 }
 
 }  // namespace cc::state

@@ -14,8 +14,8 @@ constexpr std::chrono::milliseconds kFlushAttemptTimeout = std::chrono::seconds(
 
 }  // namespace
 
-Queries::Queries(Path file, std::size_t max_connections, FlushCallback flush)
-    : impl_(std::make_shared<const Impl>(std::move(file), max_connections, std::move(flush))) {}
+Queries::Queries(Path state_file, std::size_t max_connections, FlushCallback flush)
+    : impl_(std::make_shared<const Impl>(std::move(state_file), max_connections, std::move(flush))) {}
 Queries::Queries(std::shared_ptr<const Impl> impl, Deadline deadline) : impl_(std::move(impl)), deadline_(std::move(deadline)) {}
 Queries::~Queries() = default;
 
@@ -33,8 +33,8 @@ Queries Queries::with_deadline(Deadline deadline) const {
   return {impl_, std::move(deadline)};
 }
 
-Result<std::string> Queries::dry_run_command(std::string_view command) const {
-  return query([&](Database& db) { return state::dry_run_command(db, command); });
+Result<std::string> Queries::dry_run_command(std::string_view encoded_command) const {
+  return query([&](Database& db) { return state::dry_run_command(db, encoded_command); });
 }
 
 }  // namespace cc::state

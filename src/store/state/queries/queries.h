@@ -41,31 +41,31 @@ namespace cc::state {
 
 class Database;
 class IndexReader;
-struct ChangeFilter;
+struct RecentChangeFilter;
 struct RevisionSummary;
 struct GrayPeriod;
 struct MappingChange;
-struct PublishedContent;
+struct PublishedConfigStatus;
 
 struct ConfigFilter {
   std::string environment, application, cluster;  // "" is any
-  std::string prefix;                             // prefix of the name
-  std::string text;                               // text to search; "" is any
+  std::string name_prefix;                             // prefix of the name
+  std::string search_text;                               // text to search; "" is any
   enum class SearchTarget : unsigned char {
     names,      // in the key of the config
     content,    // in its content
     keys,       // in the keys of its document, such as server.port; case-insensitive
     all,        // in all of these; case-insensitive
     passwords,  // no text is searched, but passwords in clear text; matches have no text
-  } search_in = SearchTarget::names;
+  } search_target = SearchTarget::names;
   // Decrypts the content of a secret config for a user who may see it; nullopt: only the name is searched. Not set: the
   // stored bytes are searched. Each opened content leaves an audit record. So without `get_application`, only the names of
   // secret configs are searched if `secret_scopes` have more than kMaxSearchedSecrets.
-  std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number, std::string_view content)> decrypt{};
+  std::function<std::optional<std::string>(std::string_view address, ReleaseNumber release_number, std::string_view content)> decrypt_content{};
   bool exclude_secrets = false;  // secret configs are left out
   // No config is visible outside of these.
-  Scopes scopes{{"", ""}};
-  Scopes secret_scopes{{"", ""}};  // likewise for `decrypt`
+  ScopeSet visible_scopes{{"", ""}};
+  ScopeSet secret_scopes{{"", ""}};  // likewise for `decrypt_content`
   static constexpr std::size_t kMaxSearchedSecrets = 100;
 };
 
@@ -76,7 +76,7 @@ struct ConfigSearchResult : ReleaseInfo {
 // State of the encryption of secret configs and drafts.
 struct StoredKeyring {
   std::uint64_t generation = 0;  // number of the keyring; 0: there is none
-  std::string wrapped;       // the keyring; empty after a restore with another key, until the leader replaces it
+  std::string wrapped_keyring;       // the keyring; empty after a restore with another key, until the leader replaces it
 };
 
 // The change of one config in a commit.
@@ -105,7 +105,7 @@ struct AccessKeyTimes {
   Timestamp created_at{};
   std::optional<Timestamp> expires_at{};
   Timestamp last_used_at{};     // Wall{}: never
-  bool expiry_warned = false;  // of its expiry
+  bool expiry_warning_sent = false;  // of its expiry
 };
 
 struct EligibleApprovers {
@@ -116,7 +116,7 @@ struct EligibleApprovers {
 struct TeamRulesInfo {
   ChangeRules rules;
   std::vector<std::string> applications;
-  std::vector<std::string> configs;  // the shared ones that the team owns: "application/name"
+  std::vector<std::string> shared_configs;  // the shared ones that the team owns: "application/name"
 };
 
 // Whether the caller may see a config; lists omit the others. Empty function: all are visible.
@@ -127,62 +127,62 @@ class Queries {
   // `flush` is called before each query, with the time that it may take: after it has returned, the file has
   // everything that was acknowledged before.
   using FlushCallback = std::function<Result<>(std::chrono::milliseconds)>;
-  explicit Queries(Path file, std::size_t max_connections = 4, FlushCallback flush = [](auto) { return Result<>(); });
+  explicit Queries(Path state_file, std::size_t max_connections = 4, FlushCallback flush = [](auto) { return Result<>(); });
   ~Queries();
   // The same queries with a deadline; after it they return `timeout`.
   Queries with_deadline(Deadline deadline) const;
 
   // A search in contents reads a limited amount, so its page can end early: Page::remaining.
-  Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visible) const;
+  Result<Page<ConfigSearchResult>> list_configs(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visibility_filter) const;
   // Newest first, with numbers (store/state/feed/change_feed.h) greater than `after_id`. not_found when the
   // config never existed.
   Result<Page<ReleaseInfo>> list_releases(const ConfigAddress& address, const PageRequest& page, std::uint64_t after_id = 0) const;
   Result<ReleasePtr> get_release(const ConfigAddress& address, ReleaseNumber release_number) const;
   // See apply/pipeline_marks.h; 0 if there is none.
-  Result<Revision> get_pipeline_mark(const std::string& address) const;
+  Result<Revision> get_pipeline_synced_revision(const std::string& address) const;
   // All changes of configs in one commit.
   Result<std::vector<ConfigChange>> list_revision_changes(Revision revision) const;
-  // Their number, also of those that were deleted since; only in the environment and application of `prefix`.
-  Result<std::uint64_t> count_revision_releases(Revision revision, const std::string& prefix) const;
+  // Their number, also of those that were deleted since; only in the environment and application of `address_prefix`.
+  Result<std::uint64_t> count_revision_releases(Revision revision, const std::string& address_prefix) const;
   // Whether this node has the whole history of the config.
   Result<bool> has_full_history(const ConfigAddress& address) const;
   // See recent_changes.h.
-  Result<Page<RevisionSummary>> list_recent_changes(const ChangeFilter& filter, const PageRequest& page) const;
+  Result<Page<RevisionSummary>> list_recent_changes(const RecentChangeFilter& filter, const PageRequest& page) const;
   // Of those of the configs that exist. From the last commit, because it is called every second.
-  Result<std::vector<PublishedContent>> get_published_contents(const std::vector<std::string>& addresses) const;
-  // Of the configs whose keys begin with `prefix`, in order of key.
-  Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& prefix) const;
-  Result<Page<MigratedConfig>> list_migrated_configs(const std::string& prefix, const PageRequest& page,
-                                                const VisibilityFilter& visible) const;
-  Result<Page<ImportMark>> list_import_marks(const std::string& prefix, const PageRequest& page) const;
+  Result<std::vector<PublishedConfigStatus>> get_published_statuses(const std::vector<std::string>& addresses) const;
+  // Of the configs whose keys begin with `address_prefix`, in order of key.
+  Result<std::vector<ImportedRelease>> list_imported_releases(const std::string& address_prefix) const;
+  Result<Page<MigratedConfig>> list_migrated_configs(const std::string& address_prefix, const PageRequest& page,
+                                                const VisibilityFilter& visibility_filter) const;
+  Result<Page<ImportMark>> list_import_marks(const std::string& address_prefix, const PageRequest& page) const;
   Result<StoredKeyring> get_keyring() const;
   Result<std::vector<std::string>> list_token_keys() const;  // IdentityData::list_token_keys
   Result<std::vector<User>> list_users() const;              // IdentityData::users
   // Of the access keys that are neither revoked nor expired, by ID. From the last commit.
   Result<std::vector<AccessKeyTimes>> list_access_key_times(Timestamp now) const;
   // AccessKeyTimes::last_used_at of each of these access keys. From the last commit.
-  Result<std::vector<Timestamp>> get_access_key_last_uses(const std::vector<std::string>& ids) const;
+  Result<std::vector<Timestamp>> get_access_key_last_used_times(const std::vector<std::string>& ids) const;
   // Calls `visitor` for all items of one state. Its first error ends that.
   Result<> for_each_encrypted_item(const std::function<Result<>(EncryptedItem&)>& visitor) const;
   Result<Draft> get_draft(const ConfigAddress& address) const;
   Result<Page<Draft>> list_drafts(const ConfigFilter& filter, const PageRequest& page,
-                             const VisibilityFilter& visible) const;  // without content
+                             const VisibilityFilter& visibility_filter) const;  // without content
 
   // See model/change_request.h. Newest first, without contents; the visible part of each that has one.
   Result<Page<ChangeRequest>> list_change_requests(const ChangeRequestFilter& filter, const PageRequest& page,
-                                              const VisibilityFilter& visible) const;
+                                              const VisibilityFilter& visibility_filter) const;
   // With the contents that `content_filter` selects, in their stored form; by default with all.
   Result<ChangeRequest> get_change_request(std::uint64_t number, const VisibilityFilter& content_filter = {}) const;
   // Of its visible configs; nothing if it is closed.
-  Result<EligibleApprovers> find_eligible_approvers(std::uint64_t number, const VisibilityFilter& visible, std::size_t limit) const;
-  // For each team that has rules in an environment, and visible applications there. `visible` gets keys without cluster
+  Result<EligibleApprovers> find_eligible_approvers(std::uint64_t change_request_number, const VisibilityFilter& visibility_filter, std::size_t limit) const;
+  // For each team that has rules in an environment, and visible applications there. `visibility_filter` gets keys without cluster
   // and name.
-  Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visible) const;
+  Result<std::vector<TeamRulesInfo>> list_team_rules(const VisibilityFilter& visibility_filter) const;
   // From the last commit, because it is called every second.
   Result<std::vector<DueChangeRequest>> list_due_change_requests(Timestamp now) const;
   // The gray releases of one config, or of all configs whose keys begin with `address`; by key, and in the order in which
   // their rules are checked. GrayRelease::grouped_configs is set only for one config.
-  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix, const VisibilityFilter& visible) const;
+  Result<std::vector<GrayRelease>> list_gray_releases(const std::string& address, bool is_prefix, const VisibilityFilter& visibility_filter) const;
   // Without GrayRelease::grouped_configs. For the leader, which asks often: while no steps are running, from the last
   // commit.
   Result<std::vector<GrayRelease>> list_all_gray_releases() const;
@@ -196,31 +196,31 @@ class Queries {
   Result<std::vector<GrayContentInfo>> list_revision_gray_contents(Revision revision) const;
 
   // With its visible configs. not_found if there are none, or if it has ended and is no longer in the recent changes.
-  Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visible) const;
+  Result<RolloutStatus> get_rollout(const std::string& name, const VisibilityFilter& visibility_filter) const;
 
   // See tables/mapping_rows.h. The latest kMaxMappings, oldest first.
   Result<std::vector<MappingChange>> list_mapping_changes() const;
   // What the restore with this revision has restored; zeros if it is none.
   struct RestoredBackup {
     Revision revision = 0;
-    Timestamp time{};
+    Timestamp created_at{};
   };
   Result<RestoredBackup> get_restored_backup(Revision restore_revision) const;
 
   Result<std::vector<Environment>> list_environments() const;
   Result<Page<Application>> list_applications(const PageRequest& page,
-                                         const std::function<bool(const std::string& name)>& visible = {}) const;
+                                         const std::function<bool(const std::string& name)>& visibility_filter = {}) const;
   Result<Application> get_application(const std::string& name) const;
-  // Sets Application::changed: when a config of it was last changed in an environment in which it is visible. `visible`
+  // Sets Application::changed: when a config of it was last changed in an environment in which it is visible. `visibility_filter`
   // gets keys without cluster and name.
-  Result<> fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visible) const;
+  Result<> fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visibility_filter) const;
   // Empty if the revision has none there, or is no longer kept.
   Result<std::string> get_revision_comment(Revision revision, const std::string& environment,
                                  const std::string& application) const;
   // Whether a config of the application was ever published, also if the application was deleted.
   Result<bool> has_releases(const std::string& application) const;
   // The patterns for all applications first, if there are any, then by application.
-  Result<std::vector<EnvironmentKeys>> list_environment_keys() const;
+  Result<std::vector<EnvironmentKeyPatterns>> list_environment_keys() const;
   Result<std::vector<Cluster>> list_clusters(const std::string& environment,
                                         const std::string& application) const;  // "" is any
 
@@ -234,7 +234,7 @@ class Queries {
 
   // Retention rules. Ages are measured by the cluster's clock (store/state/cluster_clock.h).
   struct RetentionPolicy {
-    std::uint64_t max_releases = 0;          // number of latest versions of each config
+    std::uint64_t max_releases_per_config = 0;          // number of latest versions of each config
     std::chrono::milliseconds audit_ttl{0};  // maximum age of audit records
     // How long a release is kept after it was replaced, a config after it was deleted, a change request after it was
     // closed, and an access key after it was revoked.
@@ -247,12 +247,12 @@ class Queries {
   struct PurgeCandidates {
     std::vector<std::uint64_t> release_ids;         // ids of releases
     std::vector<std::uint64_t> tombstone_ids;       // of the configs of which nothing else is left after that
-    std::vector<std::uint64_t> change_requests;  // numbers
+    std::vector<std::uint64_t> change_request_numbers;  // numbers
     std::string next_address;                            // `start_address` of the next call
     std::uint64_t max_audit_id = 0;               // audit records up to this id
-    std::vector<std::string> tokens, access_keys;
-    ArchiveProgress archived;              // as last reported to the state
-    std::chrono::milliseconds elapsed{0};  // the time of the cluster's clock
+    std::vector<std::string> revoked_token_ids, access_key_ids;
+    ArchiveProgress archive_progress;              // as last reported to the state
+    std::chrono::milliseconds cluster_elapsed{0};  // the time of the cluster's clock
   };
   // Looks at the releases of some thousand configs, from the key `start_address` on.
   Result<PurgeCandidates> find_purge_candidates(const RetentionPolicy& policy, Timestamp now, std::size_t limit, const std::string& start_address = {}) const;
@@ -263,18 +263,18 @@ class Queries {
   // By name.
   Result<std::vector<Subscription>> list_subscriptions() const;
   // Newest first, of those in the given state. not_found when there is no such subscription.
-  Result<Page<Delivery>> list_deliveries(const std::string& subscription, std::optional<Delivery::State> state,
+  Result<Page<NotificationDelivery>> list_deliveries(const std::string& subscription_name, std::optional<NotificationDelivery::State> state,
                                     const PageRequest& page) const;
 
   // The error that the encoded log::Command would get if it were applied now. Otherwise the encoded log::Outcome, of
   // which only `dependents` is complete. Changes nothing.
-  Result<std::string> dry_run_command(std::string_view command) const;
+  Result<std::string> dry_run_command(std::string_view encoded_command) const;
 
   // Totals that are cheap to calculate. From the last commit, so that they also work on a node that cannot write.
-  struct Counts {
+  struct RowCounts {
     std::uint64_t environments, applications, releases, drafts, users, access_keys, audit_records;
   };
-  Result<Counts> counts() const;
+  Result<RowCounts> count_rows() const;
 
   // A checksum of the whole state, to compare nodes: equal on all nodes that have applied the log up to the same entry.
   // Reads everything.
@@ -283,7 +283,7 @@ class Queries {
     Revision revision = 0;
     std::string sha256;
   };
-  Result<Checksum> checksum() const;
+  Result<Checksum> compute_checksum() const;
 
  private:
   struct Impl;

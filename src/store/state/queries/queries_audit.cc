@@ -9,11 +9,11 @@ namespace cc::state {
 
 Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter, const PageRequest& page,
                                          std::uint64_t after_id) const {
-  TRY(const std::uint64_t before, decode_numeric_cursor(page, kAuditCursor, std::numeric_limits<std::int64_t>::max()));
-  const IndexReader::Selection selection{.list = IndexedList::audit,
-                                         .query = build_audit_query(filter),
-                                         .from = filter.from,
-                                         .to = filter.to,
+  TRY(const std::uint64_t before, decode_numeric_cursor(page, kAuditCursorKind, std::numeric_limits<std::int64_t>::max()));
+  const IndexReader::CandidateFilter selection{.list = IndexedList::audit,
+                                         .fts_query = build_audit_index_query(filter),
+                                         .since = filter.start_time,
+                                         .until = filter.end_time,
                                          .after_id = after_id,
                                          .before_id = before};
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<AuditRecord>> {
@@ -23,9 +23,9 @@ Result<Page<AuditRecord>> Queries::list_audit_records(const AuditFilter& filter,
     index.for_each_candidate_range(selection, [&](std::uint64_t first, std::uint64_t last) {
       // The tables are merged, newest first. With the filter in SQL, SQLite would first search each table for its
       // newest match, and read all of a table without a match.
-      for (Rows rows = db.query(CC_ALL_AUDITS("id BETWEEN ?1 AND ?2") " ORDER BY id DESC", first, last); rows.next();) {
+      for (RowCursor rows = db.query(CC_ALL_AUDITS("id BETWEEN ?1 AND ?2") " ORDER BY id DESC", first, last); rows.next();) {
         kAuditTable.read(rows, record);
-        if (filter.matches(record) && !add_to_page(found, page.limit, kAuditCursor, record, name)) return false;
+        if (filter.matches(record) && !try_add_to_page(found, page.limit, kAuditCursorKind, record, name)) return false;
       }
       return true;
     });
@@ -37,7 +37,7 @@ Result<std::vector<LoginRecord>> Queries::list_recent_logins(std::size_t limit) 
   return query_committed([&](Database& db) -> Result<std::vector<LoginRecord>> {
     std::vector<LoginRecord> logins;
     // Only from the newest rows: the table has no limit, and the start of the node waits for this.
-    Rows rows = db.query(
+    RowCursor rows = db.query(
         "SELECT actor, address FROM (SELECT id, actor, address, action, outcome FROM attempt ORDER BY id DESC "
         "LIMIT 250000) WHERE action = 'login' AND outcome = 'done' GROUP BY actor, address "
         "ORDER BY max(id) DESC LIMIT ?",

@@ -20,19 +20,19 @@ TEST_F(AuditQueries, FilterByUserActionTargetResultAndTime) {
   run_ok(command);
   const Timestamp then{std::chrono::milliseconds(command.time_ms())};
   run_ok(commands.publish("dev/mail/default/a.txt", "1", "text"));
-  run(commands.remove("dev/mail/default/none.txt"));
+  run(commands.delete_config("dev/mail/default/none.txt"));
 
-  EXPECT_THAT(audit({.actor = "li", .action = "config.publish"}), SizeIs(1));
-  EXPECT_THAT(audit({.action = "config.publish"}), SizeIs(2));
-  EXPECT_THAT(audit({.target = "dev/mail/default/"}), SizeIs(2));
-  EXPECT_THAT(audit({.target = "dev/mail/%"}), IsEmpty());
-  EXPECT_THAT(audit({.target = "dev/mail"}), SizeIs(3)) << "its cluster, too";
-  EXPECT_THAT(audit({.target = "dev/mai"}), IsEmpty()) << "another application";
-  EXPECT_THAT(audit({.target = "dev/mail/default/no"}), SizeIs(1)) << "the beginning of a name";
-  EXPECT_THAT(audit({.outcome = "not_found"}), SizeIs(1));
-  EXPECT_THAT(audit({.action = "config.publish", .from = then + std::chrono::milliseconds(1)}), SizeIs(1));
-  EXPECT_THAT(audit({.action = "config.publish", .from = then}), SizeIs(2));
-  EXPECT_THAT(audit({.action = "config.publish", .to = then}), IsEmpty());
+  EXPECT_THAT(audit_records({.actor = "li", .action = "config.publish"}), SizeIs(1));
+  EXPECT_THAT(audit_records({.action = "config.publish"}), SizeIs(2));
+  EXPECT_THAT(audit_records({.target = "dev/mail/default/"}), SizeIs(2));
+  EXPECT_THAT(audit_records({.target = "dev/mail/%"}), IsEmpty());
+  EXPECT_THAT(audit_records({.target = "dev/mail"}), SizeIs(3)) << "its cluster, too";
+  EXPECT_THAT(audit_records({.target = "dev/mai"}), IsEmpty()) << "another application";
+  EXPECT_THAT(audit_records({.target = "dev/mail/default/no"}), SizeIs(1)) << "the beginning of a name";
+  EXPECT_THAT(audit_records({.outcome = "not_found"}), SizeIs(1));
+  EXPECT_THAT(audit_records({.action = "config.publish", .start_time = then + std::chrono::milliseconds(1)}), SizeIs(1));
+  EXPECT_THAT(audit_records({.action = "config.publish", .start_time = then}), SizeIs(2));
+  EXPECT_THAT(audit_records({.action = "config.publish", .end_time = then}), IsEmpty());
 }
 
 TEST_F(AuditQueries, ReturnPagesLatestFirst) {
@@ -45,7 +45,7 @@ TEST_F(AuditQueries, ReturnPagesLatestFirst) {
     const auto got = queries.list_audit_records({.action = "config.publish"}, page).value();
     for (const auto& item : got.items)
       revisions.push_back(item.revision);
-    page.cursor = got.next;
+    page.cursor = got.next_cursor;
   } while (!page.cursor.empty());
   EXPECT_THAT(revisions, ElementsAre(8, 7, 6, 5, 4, 3, 2));
 }
@@ -53,7 +53,7 @@ TEST_F(AuditQueries, ReturnPagesLatestFirst) {
 TEST_F(AuditQueries, CombineChangesAndAttemptsInOneOrder) {
   for (int i = 0; i < 4; ++i) {
     run_ok(commands.publish("dev/shop/default/a.txt", std::to_string(i), "text"));
-    run(commands.remove("dev/shop/default/none.txt"));
+    run(commands.delete_config("dev/shop/default/none.txt"));
   }
   std::vector<std::uint64_t> ids;
   std::vector<std::string> outcomes;
@@ -64,7 +64,7 @@ TEST_F(AuditQueries, CombineChangesAndAttemptsInOneOrder) {
       ids.push_back(item.id);
       outcomes.push_back(item.outcome);
     }
-    page.cursor = got.next;
+    page.cursor = got.next_cursor;
   } while (!page.cursor.empty());
   EXPECT_THAT(outcomes,
               ElementsAre("not_found", "done", "not_found", "done", "not_found", "done", "not_found", "done"));

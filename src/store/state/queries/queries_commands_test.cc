@@ -19,7 +19,7 @@ class CheckCommand : public StateTest {
     if (checked) return;
     EXPECT_THAT(outcome, IsRejected(checked.error().code));
     EXPECT_EQ(checked.error().message, error_message(outcome));
-    EXPECT_EQ(checked.error().details, outcome.details());
+    EXPECT_EQ(checked.error().details_json, outcome.details());
   }
   log::Command publish_expecting(Revision revision) {
     log::Command command = commands.publish(kAddress, "a: 2\n");
@@ -27,7 +27,7 @@ class CheckCommand : public StateTest {
     return command;
   }
   log::Command start_gray_release(std::uint32_t share) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::PutGrayRelease& op = *command.mutable_put_gray_release();
     set_address(*op.mutable_address(), kAddress);
     op.set_name("canary");
@@ -40,7 +40,7 @@ class CheckCommand : public StateTest {
     return command;
   }
   void require_approvals(std::uint32_t count) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_environment()->set_name("prod");
     command.mutable_put_environment()->set_approvals(count);
     run_ok(command);
@@ -53,12 +53,12 @@ TEST_F(CheckCommand, AcceptsWhatApplyingAccepts) {
   expect_same(commands.publish(kOtherAddress, "b: 1\n"));
   expect_same(start_gray_release(2000));
   expect_same(commands.roll_back(kAddress, 1));
-  expect_same(commands.remove(kOtherAddress));
+  expect_same(commands.delete_config(kOtherAddress));
 }
 
 TEST_F(CheckCommand, RejectsWhatApplyingRejects) {
   expect_same(publish_expecting(1'000'000));
-  expect_same(commands.remove(kOtherAddress));
+  expect_same(commands.delete_config(kOtherAddress));
   expect_same(commands.roll_back(kAddress, 7));
   expect_same(commands.publish("nowhere/shop/default/a.yaml", "a: 1\n"));
 }
@@ -66,7 +66,7 @@ TEST_F(CheckCommand, RejectsWhatApplyingRejects) {
 TEST_F(CheckCommand, KnowsTheRulesOfTheEnvironment) {
   require_approvals(1);
   expect_same(commands.publish(kAddress, "a: 2\n"));
-  expect_same(commands.remove(kAddress));
+  expect_same(commands.delete_config(kAddress));
   expect_same(start_gray_release(2000));
   expect_same(commands.publish("dev/shop/default/a.yaml", "a: 1\n"));
   log::Command emergency = commands.publish(kAddress, "a: 2\n");
@@ -81,11 +81,11 @@ TEST_F(CheckCommand, KnowsIdempotencyKeysOfEarlierRequests) {
     return command;
   };
   run_ok(with_key(commands.publish(kAddress, "a: 2\n"), "first"));
-  EXPECT_THAT(run(with_key(commands.remove(kOtherAddress), "second")), IsRejected(Code::not_found));
+  EXPECT_THAT(run(with_key(commands.delete_config(kOtherAddress), "second")), IsRejected(Code::not_found));
   run_ok(commands.publish(kOtherAddress, "b: 1\n"));
   expect_same(with_key(commands.publish(kAddress, "a: 2\n"), "first"));
   expect_same(with_key(commands.publish(kAddress, "a: 3\n"), "first"));
-  expect_same(with_key(commands.remove(kOtherAddress), "second"));
+  expect_same(with_key(commands.delete_config(kOtherAddress), "second"));
   expect_same(with_key(commands.publish(kAddress, "a: 3\n"), "third"));
   log::Command other_user_command = with_key(commands.publish(kAddress, "a: 4\n"), "first");
   other_user_command.set_actor("li");
@@ -94,9 +94,9 @@ TEST_F(CheckCommand, KnowsIdempotencyKeysOfEarlierRequests) {
 
 TEST_F(CheckCommand, SeesTheLastCommit) {
   run_ok(commands.publish(kOtherAddress, "b: 1\n"));
-  EXPECT_TRUE(queries.dry_run_command(commands.remove(kOtherAddress).SerializeAsString()));
-  run_ok(commands.remove(kOtherAddress));
-  EXPECT_FALSE(queries.dry_run_command(commands.remove(kOtherAddress).SerializeAsString()));
+  EXPECT_TRUE(queries.dry_run_command(commands.delete_config(kOtherAddress).SerializeAsString()));
+  run_ok(commands.delete_config(kOtherAddress));
+  EXPECT_FALSE(queries.dry_run_command(commands.delete_config(kOtherAddress).SerializeAsString()));
 }
 
 }  // namespace

@@ -21,14 +21,14 @@ namespace {
 
 constexpr int kInfoColumns = decltype(kReleaseTable)::kColumnCount;
 
-ReleaseInfo read_info(const Rows& rows, std::string address) {
+ReleaseInfo read_info(const RowCursor& rows, std::string address) {
   ReleaseInfo info = kReleaseTable.read(rows);
   info.address_text = std::move(address);
   return info;
 }
 
 Result<std::uint64_t> get_config_id(Database& db, const ConfigAddress& address) {
-  Rows rows = db.query("SELECT number FROM config WHERE key = ?", address.to_string());
+  RowCursor rows = db.query("SELECT number FROM config WHERE key = ?", address.to_string());
   if (!rows.next()) return fail(errors::ConfigNeverExisted{.key = address.to_string()});
   return rows.get_uint(0);
 }
@@ -36,13 +36,13 @@ Result<std::uint64_t> get_config_id(Database& db, const ConfigAddress& address) 
 // The id of the first release of this revision or a later one. Revisions grow with the ids, which may have gaps.
 std::uint64_t first_release_since(Database& db, Revision revision) {
   const auto latest = [&] {
-    Rows rows = db.query("SELECT max(id) FROM release");
+    RowCursor rows = db.query("SELECT max(id) FROM release");
     return rows.next() ? rows.get_uint(0) : 0;
   };
   std::uint64_t from = 1, end = latest() + 1;
   while (from < end) {
     const std::uint64_t middle = from + (end - from) / 2;
-    Rows rows = db.query("SELECT id, revision FROM release WHERE id >= ? ORDER BY id LIMIT 1", middle);
+    RowCursor rows = db.query("SELECT id, revision FROM release WHERE id >= ? ORDER BY id LIMIT 1", middle);
     if (rows.next() && rows.get_uint(1) < revision) {
       from = rows.get_uint(0) + 1;
     } else {
@@ -55,9 +55,9 @@ std::uint64_t first_release_since(Database& db, Revision revision) {
 // 0: no earlier version was published.
 ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::uint64_t release, const ReleaseInfo& info) {
   if (info.deleted) return info.number;
-  const ReleaseRef first = first_release_in_revision(db, config, {release, info.number}, info.revision);
+  const ReleaseRef first = find_first_release_in_revision(db, config, {release, info.number}, info.revision);
   if (first.id == config) return 0;  // the number of a config is the id of its first release
-  Rows rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
+  RowCursor rows = db.query("SELECT deleted FROM release WHERE config = ? AND id < ? ORDER BY version DESC, id DESC LIMIT 1",
                        config, first.id);
   const bool was_deleted = rows.next() && rows.get_bool(0);
   return was_deleted ? 0 : first.release_number - 1;
@@ -67,19 +67,19 @@ ReleaseNumber previous_release_number(Database& db, std::uint64_t config, std::u
 
 Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, const PageRequest& page,
                                            std::uint64_t after_id) const {
-  TRY(const std::uint64_t before, decode_numeric_cursor(page, kReleaseCursor, std::numeric_limits<std::int64_t>::max()));
+  TRY(const std::uint64_t before, decode_numeric_cursor(page, kReleaseCursorKind, std::numeric_limits<std::int64_t>::max()));
   return query([&](Database& db) -> Result<Page<ReleaseInfo>> {
     TRY(const std::uint64_t config, get_config_id(db, address));
     Page<ReleaseInfo> found;
     std::uint64_t last = 0;
     // Versions and ids grow together; with this order the index is used without sorting.
-    Rows rows =
+    RowCursor rows =
         select_columns<kReleaseTable,
                        ", id FROM release WHERE config = ? AND id < ? AND id > ? ORDER BY version DESC, id DESC">(
             db, config, before, after_id);
     while (rows.next()) {
       const auto name = [&](const ReleaseInfo&) { return std::to_string(last); };
-      if (!add_to_page(found, page.limit, kReleaseCursor, read_info(rows, address.to_string()), name)) break;
+      if (!try_add_to_page(found, page.limit, kReleaseCursorKind, read_info(rows, address.to_string()), name)) break;
       last = rows.get_uint(kInfoColumns);
     }
     return found;
@@ -89,7 +89,7 @@ Result<Page<ReleaseInfo>> Queries::list_releases(const ConfigAddress& address, c
 Result<ReleasePtr> Queries::get_release(const ConfigAddress& address, ReleaseNumber release_number) const {
   return query([&](Database& db) -> Result<ReleasePtr> {
     TRY(const std::uint64_t config, get_config_id(db, address));
-    Rows rows =
+    RowCursor rows =
         select_releases<" FROM release WHERE release.config = ? AND release.version = ? AND release.deleted = 0">(
             db, config, release_number);
     if (!rows.next()) return fail(errors::VersionNotFound{.key = address.to_string(), .version = release_number});
@@ -100,14 +100,14 @@ Result<ReleasePtr> Queries::get_release(const ConfigAddress& address, ReleaseNum
 Result<std::vector<ConfigChange>> Queries::list_revision_changes(Revision revision) const {
   return query([&](Database& db) -> Result<std::vector<ConfigChange>> {
     std::vector<ConfigChange> found;
-    Rows rows = select_columns<
+    RowCursor rows = select_columns<
         kReleaseTable,
         ", config, id, (SELECT key FROM config WHERE number = release.config) FROM release WHERE id >= ? ORDER BY id">(
         db, first_release_since(db, revision));
     while (rows.next()) {
       ReleaseInfo info = read_info(rows, rows.get_string(kInfoColumns + 2));
       if (info.revision != revision) break;
-      if (is_imported_author(info.author) && is_history_only(db, rows.get_uint(kInfoColumns + 1))) continue;
+      if (is_imported_author(info.author) && is_history_only_release(db, rows.get_uint(kInfoColumns + 1))) continue;
       const ReleaseNumber before = previous_release_number(db, rows.get_uint(kInfoColumns), rows.get_uint(kInfoColumns + 1), info);
       found.push_back({.release = std::move(info), .previous_release = before});
     }
@@ -125,9 +125,9 @@ Result<std::vector<User>> Queries::list_users() const {
 
 Result<StoredKeyring> Queries::get_keyring() const {
   return query([&](Database& db) -> Result<StoredKeyring> {
-    Rows rows = db.query("SELECT number, wrapped FROM keyring");
+    RowCursor rows = db.query("SELECT number, wrapped FROM keyring");
     if (!rows.next()) return StoredKeyring{};
-    return StoredKeyring{.generation = rows.get_uint(0), .wrapped = rows.get_string(1)};
+    return StoredKeyring{.generation = rows.get_uint(0), .wrapped_keyring = rows.get_string(1)};
   });
 }
 
@@ -143,27 +143,27 @@ Result<Draft> Queries::get_draft(const ConfigAddress& address) const {
   });
 }
 
-Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visible) const {
-  TRY(const std::string after, decode_cursor(page, kAddressCursor));
+Result<Page<Draft>> Queries::list_drafts(const ConfigFilter& filter, const PageRequest& page, const VisibilityFilter& visibility_filter) const {
+  TRY(const std::string after, decode_cursor(page, kAddressCursorKind));
   return query([&](Database& db) -> Result<Page<Draft>> {
     Page<Draft> found;
     const auto drafts_from = [&](const std::string& address) {
       return select_columns<kDraftTable, ", content FROM draft WHERE key >= ? ORDER BY key">(db, address);
     };
-    AddressRange(filter).scan(after, drafts_from, [&](const Rows& rows) {
-      const std::string_view address = rows.get_view(0);
-      if (!is_visible(visible, address)) return true;
-      const std::string_view stored = rows.get_view(decltype(kDraftTable)::kColumnCount);
+    AddressRange(filter).scan(after, drafts_from, [&](const RowCursor& rows) {
+      const std::string_view address = rows.get_string_view(0);
+      if (!is_visible(visibility_filter, address)) return true;
+      const std::string_view stored = rows.get_string_view(decltype(kDraftTable)::kColumnCount);
       std::optional<std::string> decrypted;
-      if (filter.decrypt && is_encrypted(stored)) decrypted = filter.decrypt(address, 0, stored).value_or("");
+      if (filter.decrypt_content && is_encrypted(stored)) decrypted = filter.decrypt_content(address, 0, stored).value_or("");
       const std::string_view content = decrypted ? std::string_view(*decrypted) : stored;
-      if (filter.search_in == ConfigFilter::SearchTarget::content && !content.contains(filter.text)) return true;
+      if (filter.search_target == ConfigFilter::SearchTarget::content && !content.contains(filter.search_text)) return true;
       Draft draft = kDraftTable.read(rows);
       if (decrypted) {
-        draft.size = decrypted->size();
+        draft.size_bytes = decrypted->size();
         draft.md5 = md5_hex(*decrypted);
       }
-      return add_to_page(found, page.limit, kAddressCursor, std::move(draft), [](const Draft& entry) { return entry.address; });
+      return try_add_to_page(found, page.limit, kAddressCursorKind, std::move(draft), [](const Draft& entry) { return entry.address; });
     });
     return found;
   });

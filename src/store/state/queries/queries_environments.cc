@@ -14,9 +14,9 @@ namespace {
 
 constexpr char kApplicationCursor = 'a';
 
-constexpr auto kEnvironmentKeysTable = make_table<EnvironmentKeys>(
-    "environment_keys", column("application", &EnvironmentKeys::application),
-    column<LineListCodec>("patterns", &EnvironmentKeys::patterns), column("revision", &EnvironmentKeys::revision));
+constexpr auto kEnvironmentKeysTable = make_table<EnvironmentKeyPatterns>(
+    "environment_keys", column("application", &EnvironmentKeyPatterns::application),
+    column<LineListCodec>("patterns", &EnvironmentKeyPatterns::patterns), column("revision", &EnvironmentKeyPatterns::revision));
 
 }  // namespace
 
@@ -25,14 +25,14 @@ Result<std::vector<Environment>> Queries::list_environments() const {
 }
 
 Result<Page<Application>> Queries::list_applications(const PageRequest& page,
-                                                const std::function<bool(const std::string& name)>& visible) const {
+                                                const std::function<bool(const std::string& name)>& visibility_filter) const {
   TRY(const std::string after, decode_cursor(page, kApplicationCursor));
   return query([&](Database& db) -> Result<Page<Application>> {
     Page<Application> found;
     const auto name = [](const Application& application) { return application.name; };
     for_each_application(db, after, [&](Application application) {
-      if (visible && !visible(application.name)) return true;
-      return add_to_page(found, page.limit, kApplicationCursor, std::move(application), name);
+      if (visibility_filter && !visibility_filter(application.name)) return true;
+      return try_add_to_page(found, page.limit, kApplicationCursor, std::move(application), name);
     });
     return found;
   });
@@ -46,16 +46,16 @@ Result<Application> Queries::get_application(const std::string& name) const {
   });
 }
 
-Result<> Queries::fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visible) const {
+Result<> Queries::fill_last_change_times(std::span<Application> applications, const VisibilityFilter& visibility_filter) const {
   return query([&](Database& db) -> Result<> {
     for (const Environment& environment : load_environments(db)) {
       for (Application& application : applications) {
-        if (!visible({.environment = environment.name, .application = application.name, .cluster = {}, .name = {}}))
+        if (!visibility_filter({.environment = environment.name, .application = application.name, .cluster = {}, .name = {}}))
           continue;
-        Rows rows = db.query(
+        RowCursor rows = db.query(
             "SELECT time FROM change_log WHERE environment = ? AND application = ? ORDER BY revision DESC LIMIT 1",
             environment.name, application.name);
-        if (rows.next()) application.last_changed_at = std::max(application.last_changed_at, std::optional(rows.get_time(0)));
+        if (rows.next()) application.last_changed_at = std::max(application.last_changed_at, std::optional(rows.get_timestamp(0)));
       }
     }
     return {};
@@ -65,7 +65,7 @@ Result<> Queries::fill_last_change_times(std::span<Application> applications, co
 Result<std::string> Queries::get_revision_comment(Revision revision, const std::string& environment,
                                         const std::string& application) const {
   return query([&](Database& db) -> Result<std::string> {
-    Rows rows =
+    RowCursor rows =
         db.query("SELECT comment FROM change_log WHERE environment = ? AND application = ? AND revision = ? LIMIT 1",
                  environment, application, revision);
     return rows.next() ? rows.get_string(0) : std::string();
@@ -76,11 +76,11 @@ Result<bool> Queries::has_releases(const std::string& application) const {
   return query([&](Database& db) -> Result<bool> {
     // Deleted configs keep their row. The environment, which is the first part of a key, may be deleted, too.
     const auto first_address_from = [&](const std::string& text) {
-      Rows rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
+      RowCursor rows = db.query("SELECT min(key) FROM config WHERE key >= ?", text);
       return rows.next() ? rows.get_string(0) : std::string();
     };
     for (std::string address = first_address_from(""); !address.empty();) {
-      const std::string environment(split_address(address).environment),
+      const std::string environment(split_config_address(address).environment),
           prefix = fmt::format("{}/{}/", environment, application);
       if (first_address_from(prefix).starts_with(prefix)) return true;
       address = first_address_from(environment + static_cast<char>('/' + 1));
@@ -89,17 +89,17 @@ Result<bool> Queries::has_releases(const std::string& application) const {
   });
 }
 
-Result<std::vector<EnvironmentKeys>> Queries::list_environment_keys() const {
-  return query([](Database& db) -> Result<std::vector<EnvironmentKeys>> {
+Result<std::vector<EnvironmentKeyPatterns>> Queries::list_environment_keys() const {
+  return query([](Database& db) -> Result<std::vector<EnvironmentKeyPatterns>> {
     return load_rows<kEnvironmentKeysTable, "ORDER BY application">(db);
   });
 }
 
-Result<std::vector<ImportedRelease>> Queries::list_imported_releases(const std::string& prefix) const {
+Result<std::vector<ImportedRelease>> Queries::list_imported_releases(const std::string& address_prefix) const {
   return query([&](Database& db) -> Result<std::vector<ImportedRelease>> {
     std::vector<ImportedRelease> found;
-    Rows rows = db.query("SELECT key, revision, sha256, source FROM imported WHERE key >= ? ORDER BY key", prefix);
-    while (rows.next() && rows.get_view(0).starts_with(prefix))
+    RowCursor rows = db.query("SELECT key, revision, sha256, source FROM imported WHERE key >= ? ORDER BY key", address_prefix);
+    while (rows.next() && rows.get_string_view(0).starts_with(address_prefix))
       found.push_back(
           {.address = rows.get_string(0), .revision = rows.get_uint(1), .sha256 = rows.get_string(2), .source = rows.get_string(3)});
     return found;
@@ -108,10 +108,10 @@ Result<std::vector<ImportedRelease>> Queries::list_imported_releases(const std::
 
 Result<std::vector<Cluster>> Queries::list_clusters(const std::string& environment, const std::string& application) const {
   return query(
-      [&](Database& db) -> Result<std::vector<Cluster>> { return find_clusters(db, environment, application); });
+      [&](Database& db) -> Result<std::vector<Cluster>> { return load_clusters(db, environment, application); });
 }
 
-Result<Queries::Checksum> Queries::checksum() const {
+Result<Queries::Checksum> Queries::compute_checksum() const {
   return query([](Database& db) -> Result<Checksum> {
     return Checksum{.applied_index = db.query_uint("SELECT applied FROM position"),
                     .revision = db.query_uint("SELECT revision FROM position"),
@@ -119,9 +119,9 @@ Result<Queries::Checksum> Queries::checksum() const {
   });
 }
 
-Result<Queries::Counts> Queries::counts() const {
-  return query_committed([](Database& db) -> Result<Counts> {
-    return Counts{.environments = db.query_uint("SELECT count(*) FROM environment"),
+Result<Queries::RowCounts> Queries::count_rows() const {
+  return query_committed([](Database& db) -> Result<RowCounts> {
+    return RowCounts{.environments = db.query_uint("SELECT count(*) FROM environment"),
                   .applications = db.query_uint("SELECT count(*) FROM application"),
                   .releases = db.query_uint("SELECT count(*) FROM release"),
                   .drafts = db.query_uint("SELECT count(*) FROM draft"),

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/tables/mapping_rows.h"
 #include "store/state/change_requests/change_request_rows.h"
 #include "store/state/cluster_clock.h"
@@ -17,13 +17,13 @@ constexpr std::chrono::hours kMaxUndeliveredRetention{24 * 30};
 
 // All subscriptions have processed the audit records up to this id.
 std::uint64_t last_notified_audit_id(Database& db) {
-  Rows rows = db.query("SELECT min(position) FROM subscription");
+  RowCursor rows = db.query("SELECT min(position) FROM subscription");
   return rows.next() && !rows.is_null(0) ? rows.get_uint(0) : ArchiveProgress::kMaxId;
 }
 
 std::set<std::string> collect_change_request_addresses(Database& db) {
   std::set<std::string> addresses;
-  for (Rows rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request"); rows.next();) {
+  for (RowCursor rows = db.query("SELECT " CC_CHANGE_REQUEST_COLUMNS " FROM change_request"); rows.next();) {
     for (const log::ChangeRequest body = read_change_request_body(rows); const log::ChangeItem& item : body.items())
       addresses.insert(to_config_address(item.address()).to_string());
   }
@@ -36,7 +36,7 @@ void exclude_referenced_tombstones(Database& db, std::vector<std::uint64_t>& tom
   if (tombstones.empty()) return;
   const std::set<std::string> named = collect_change_request_addresses(db);
   std::erase_if(tombstones, [&](std::uint64_t id) {
-    Rows rows = db.query("SELECT key FROM config WHERE number = (SELECT config FROM release WHERE id = ?)", id);
+    RowCursor rows = db.query("SELECT key FROM config WHERE number = (SELECT config FROM release WHERE id = ?)", id);
     return rows.next() && named.contains(rows.get_string(0));
   });
 }
@@ -45,13 +45,13 @@ void exclude_referenced_tombstones(Database& db, std::vector<std::uint64_t>& tom
 void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& policy, Revision expired_revision, std::size_t limit,
                               const std::string& from, Queries::PurgeCandidates& found) {
   constexpr std::uint64_t kMaxConfigsPerScan = 5000;
-  const std::uint64_t archived = found.archived.max_purgeable_release_id();
-  const auto add = [&](Rows rows) {
+  const std::uint64_t archived = found.archive_progress.max_purgeable_release_id();
+  const auto add = [&](RowCursor rows) {
     while (found.release_ids.size() + found.tombstone_ids.size() < limit && rows.next()) {
       if (rows.get_uint(0) <= archived) found.release_ids.push_back(rows.get_uint(0));
     }
   };
-  Rows configs =
+  RowCursor configs =
       db.query("SELECT key, number, version, release, deleted FROM config WHERE key >= ? ORDER BY key", from);
   for (std::uint64_t count = 0; configs.next(); ++count) {
     if (count == kMaxConfigsPerScan) {
@@ -61,17 +61,17 @@ void collect_purgeable_releases(Database& db, const Queries::RetentionPolicy& po
     const std::uint64_t config = configs.get_uint(1), release_number = configs.get_uint(2), latest = configs.get_uint(3);
     // All releases below this id go. Versions are counted, because a restore skips some.
     std::uint64_t first_retained = 0;
-    if (release_number > policy.max_releases) {
-      Rows rows = db.query(
+    if (release_number > policy.max_releases_per_config) {
+      RowCursor rows = db.query(
           "SELECT min(id) FROM release WHERE config = ?1 AND version <= ?3 "
           "AND EXISTS (SELECT 1 FROM release WHERE config = ?1 AND version <= ?3 - ?2) "
           "GROUP BY version ORDER BY version DESC LIMIT 1 OFFSET ?2 - 1",
-          config, policy.max_releases, release_number);
+          config, policy.max_releases_per_config, release_number);
       if (rows.next()) first_retained = rows.get_uint(0);
     }
     // The newest of the old ones stays: it was still published at the beginning of the time that is kept.
     if (expired_revision != 0 && config != latest) {
-      Rows rows =
+      RowCursor rows =
           db.query("SELECT id, revision FROM release WHERE config = ? ORDER BY version, id LIMIT ?", config, limit + 1);
       while (rows.next() && rows.get_uint(1) <= expired_revision)
         first_retained = std::max(first_retained, rows.get_uint(0));
@@ -101,7 +101,7 @@ Result<PurgeWatermark> Queries::get_purge_watermark() const {
 Result<std::uint64_t> Queries::get_first_release_id(const ConfigAddress& address) const {
   return query([&](Database& db) -> Result<std::uint64_t> {
     // The number of a config is the id of its first release.
-    Rows rows = db.query("SELECT number FROM config WHERE key = ?", address.to_string());
+    RowCursor rows = db.query("SELECT number FROM config WHERE key = ?", address.to_string());
     const std::uint64_t after_purged = read_purge_watermark(db).release_id + 1;
     return rows.next() ? std::min(rows.get_uint(0), after_purged) : after_purged;
   });
@@ -111,25 +111,25 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
                                                   const std::string& start_address) const {
   return query_committed([&](Database& db) -> Result<PurgeCandidates> {
     const ClusterClock ages = read_cluster_clock(db);
-    PurgeCandidates found{.archived = read_archive_progress(db), .elapsed = ages.now()};
+    PurgeCandidates found{.archive_progress = read_archive_progress(db), .cluster_elapsed = ages.elapsed()};
     const Revision expired_revision = ages.last_revision_older_than(policy.history_ttl);
     collect_purgeable_releases(db, policy, expired_revision, limit, start_address, found);
     exclude_referenced_tombstones(db, found.tombstone_ids);
     if (expired_revision != 0 && start_address.empty()) {
       // The state has only the time at which one was closed. The revision of its contents guards against a wrong clock.
-      Rows rows =
+      RowCursor rows =
           db.query("SELECT number FROM change_request WHERE revision <= ? AND updated < ? AND " CC_CAN_PURGE_REQUEST
                    " ORDER BY number LIMIT ?",
                    expired_revision, to_unix_ms(now - policy.history_ttl), limit);
       while (rows.next())
-        found.change_requests.push_back(rows.get_uint(0));
+        found.change_request_numbers.push_back(rows.get_uint(0));
     }
     {
-      Rows rows = db.query(
+      RowCursor rows = db.query(
           "SELECT id FROM audit WHERE id <= ?1 AND id < (SELECT max(id) FROM audit) UNION ALL "
           "SELECT id FROM attempt WHERE id <= ?1 AND id < (SELECT max(id) FROM attempt) "
           "ORDER BY id LIMIT ?2",
-          std::min({found.archived.max_purgeable_audit_id(), ages.last_audit_id_older_than(policy.audit_ttl),
+          std::min({found.archive_progress.max_purgeable_audit_id(), ages.last_audit_id_older_than(policy.audit_ttl),
                     std::max(last_notified_audit_id(db), ages.last_audit_id_older_than(policy.audit_ttl + kMaxUndeliveredRetention))}),
           limit);
       while (rows.next())
@@ -137,21 +137,21 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
     }
     // Expiry is checked by this node's clock, the age by the cluster's clock.
     {
-      Rows rows = db.query("SELECT id, revision FROM revoked_token WHERE expires < ? ORDER BY revision LIMIT ?",
+      RowCursor rows = db.query("SELECT id, revision FROM revoked_token WHERE expires < ? ORDER BY revision LIMIT ?",
                            to_unix_ms(now), limit);
       while (rows.next()) {
-        if (ages.revision_age(rows.get_uint(1)) > policy.revoked_token_ttl) found.tokens.push_back(rows.get_string(0));
+        if (ages.revision_age(rows.get_uint(1)) > policy.revoked_token_ttl) found.revoked_token_ids.push_back(rows.get_string(0));
       }
     }
-    Rows rows = db.query(
+    RowCursor rows = db.query(
         "SELECT id, revision, revoked, expires - created FROM access_key WHERE revoked = 1 OR expires <= ? "
         "ORDER BY revision DESC, id",
         to_unix_ms(now));
-    for (std::uint64_t newer = 0; found.access_keys.size() < limit && rows.next(); ++newer) {
+    for (std::uint64_t newer = 0; found.access_key_ids.size() < limit && rows.next(); ++newer) {
       const bool is_revoked = rows.get_bool(2);
       const bool lived = is_revoked || ages.revision_age(rows.get_uint(1)).count() >= static_cast<std::int64_t>(rows.get_uint(3));
       if (lived && (newer >= policy.max_inactive_access_keys || (is_revoked && rows.get_uint(1) <= expired_revision)))
-        found.access_keys.push_back(rows.get_string(0));
+        found.access_key_ids.push_back(rows.get_string(0));
     }
     return found;
   });
@@ -160,10 +160,10 @@ Result<Queries::PurgeCandidates> Queries::find_purge_candidates(const RetentionP
 Result<std::vector<MappingChange>> Queries::list_mapping_changes() const {
   return query([&](Database& db) -> Result<std::vector<MappingChange>> {
     std::vector<MappingChange> changes;
-    for (Rows rows = db.query("SELECT revision, time, kind, name, old_target FROM mapping_change ORDER BY id");
+    for (RowCursor rows = db.query("SELECT revision, time, kind, name, old_target FROM mapping_change ORDER BY id");
          rows.next();) {
-      TRY(const MappingKind kind, parse_mapping_kind(rows.get_view(2)));
-      changes.push_back({rows.get_uint(0), rows.get_time(1), {.kind = kind, .name = rows.get_string(3), .target = rows.get_string(4)}});
+      TRY(const MappingKind kind, parse_mapping_kind(rows.get_string_view(2)));
+      changes.push_back({rows.get_uint(0), rows.get_timestamp(1), {.kind = kind, .name = rows.get_string(3), .target = rows.get_string(4)}});
     }
     return changes;
   });
@@ -171,8 +171,8 @@ Result<std::vector<MappingChange>> Queries::list_mapping_changes() const {
 
 Result<Queries::RestoredBackup> Queries::get_restored_backup(Revision restore_revision) const {
   return query([&](Database& db) -> Result<RestoredBackup> {
-    Rows rows = db.query("SELECT backup_revision, backup_time FROM restore WHERE revision = ?", restore_revision);
-    return rows.next() ? RestoredBackup{rows.get_uint(0), rows.get_time(1)} : RestoredBackup{};
+    RowCursor rows = db.query("SELECT backup_revision, backup_time FROM restore WHERE revision = ?", restore_revision);
+    return rows.next() ? RestoredBackup{rows.get_uint(0), rows.get_timestamp(1)} : RestoredBackup{};
   });
 }
 

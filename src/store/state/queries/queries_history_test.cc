@@ -15,7 +15,7 @@ TEST_F(History, ReturnsReleasesLatestFirstWithDeletionsAndRollbacks) {
   const std::string name = "dev/shop/default/a.txt";
   run_ok(commands.publish(name, "1", "text"));
   run_ok(commands.publish(name, "2", "text"));
-  auto removal = commands.remove(name);
+  auto removal = commands.delete_config(name);
   removal.mutable_delete_config()->set_comment("away");
   run_ok(removal);
   run_ok(commands.roll_back(name, 1));
@@ -46,7 +46,7 @@ TEST_F(History, ReturnsPagesAndNotFoundForUnknownConfigs) {
     const auto got = queries.list_releases(make_address(name), page).value();
     for (const auto& item : got.items)
       versions.push_back(item.number);
-    page.cursor = got.next;
+    page.cursor = got.next_cursor;
   } while (!page.cursor.empty());
   EXPECT_THAT(versions, ElementsAre(12, 11, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1));
   EXPECT_EQ(queries.list_releases(make_address("dev/shop/default/none"), {}).error().code, Code::not_found);
@@ -56,7 +56,7 @@ TEST_F(History, ReturnsAnyReleaseWithItsContent) {
   const std::string name = "dev/shop/default/a.txt";
   run_ok(commands.publish(name, "1", "text"));
   run_ok(commands.publish(name, "2", "text"));
-  run_ok(commands.remove(name));
+  run_ok(commands.delete_config(name));
   const auto release = queries.get_release(make_address(name), 1).value();
   EXPECT_EQ(release->content.unchecked_bytes(), "1");
   EXPECT_EQ(release->address_text, name);
@@ -76,7 +76,7 @@ TEST_F(BoundedHistory, KeepsTheLatestVersionsOfEachConfig) {
   run_ok(commands.publish("dev/shop/default/b.txt", "other", "text"));
   for (int i = 1; i <= 5; ++i)
     run_ok(commands.publish(name, std::to_string(i), "text"));
-  run_ok(commands.remove(name));
+  run_ok(commands.delete_config(name));
   EXPECT_EQ(run_ok(commands.publish(name, "6", "text")).published(0).release_number(), 6);
 
   std::vector<ReleaseNumber> versions;

@@ -10,8 +10,8 @@
 namespace cc::state {
 
 struct Queries::Impl {
-  Impl(const Path& file, std::size_t limit, FlushCallback flush_callback)
-      : connections(file, limit), index_connections(index_file_path(file), limit), flush(std::move(flush_callback)) {}
+  Impl(const Path& file, std::size_t max_connections, FlushCallback flush_callback)
+      : connections(file, max_connections), index_connections(index_file_path(file), max_connections), flush(std::move(flush_callback)) {}
 
   Result<> wait_for_flush(const Deadline& deadline) const;
 

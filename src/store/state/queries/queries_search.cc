@@ -20,25 +20,25 @@ using SearchTarget = ConfigFilter::SearchTarget;
 class ContentSearch {
  public:
   explicit ContentSearch(const ConfigFilter& filter)
-      : filter_(filter), search_(filter.text, filter.search_in == SearchTarget::content) {}
+      : filter_(filter), search_(filter.search_text, filter.search_target == SearchTarget::content) {}
 
   // For a config whose content is not searched.
   bool matches_name(std::string_view address) const {
-    return filter_.text.empty() || (filter_.search_in == SearchTarget::all && search_.matches(address));
+    return filter_.search_text.empty() || (filter_.search_target == SearchTarget::all && search_.matches(address));
   }
 
-  // Returns whether the config matches, and the matching lines. `content` must pass check_format().
+  // Returns whether the config matches, and the matching lines. `content` must pass validate_syntax().
   bool match(std::string_view address, Format format, std::string_view content, std::vector<TextMatch>& matches) {
     cost_ += kCostPerConfig + content.size() / kParseToScanCostRatio;
-    if (filter_.search_in == SearchTarget::passwords) {
+    if (filter_.search_target == SearchTarget::passwords) {
       cost_ += estimate_parse_cost(format, content, kPageBudget);
       matches = find_plaintext_secrets(format, content);
       return !matches.empty();
     }
-    if (filter_.text.empty() || !search_.might_match(content)) return matches_name(address);
-    if (filter_.search_in != SearchTarget::keys) matches = search_.find_lines(content);
-    const bool needs_keys = filter_.search_in != SearchTarget::content && (matches.empty() || search_.can_span_lines());
-    const bool needs_values = filter_.search_in == SearchTarget::all && search_.is_assignment();
+    if (filter_.search_text.empty() || !search_.might_match(content)) return matches_name(address);
+    if (filter_.search_target != SearchTarget::keys) matches = search_.find_lines(content);
+    const bool needs_keys = filter_.search_target != SearchTarget::content && (matches.empty() || search_.can_span_lines());
+    const bool needs_values = filter_.search_target == SearchTarget::all && search_.is_assignment_query();
     if (needs_keys || needs_values) cost_ += estimate_parse_cost(format, content, kPageBudget);
     if (!matches.empty()) annotate_keys(matches, format, content);
     if (needs_keys) add_matches(matches, search_.find_keys(format, content));
@@ -76,7 +76,7 @@ class ContentSearch {
 };
 
 // Key and id of the releases from `first` to `last` that are published. `only_secret`: and secret.
-Rows select_published_range(Database& db, std::uint64_t first, std::uint64_t last, bool only_secret) {
+RowCursor select_published_range(Database& db, std::uint64_t first, std::uint64_t last, bool only_secret) {
   return db.query(
       "SELECT c.key, r.id FROM release r CROSS JOIN config c ON c.number = r.config "
       "WHERE r.id BETWEEN ? AND ? AND r.secret >= ? AND c.release = r.id AND c.deleted = 0",
@@ -85,30 +85,30 @@ Rows select_published_range(Database& db, std::uint64_t first, std::uint64_t las
 
 // The releases of the secret configs whose contents may be searched: all, or one more than the limit.
 std::vector<std::uint64_t> find_searchable_secrets(Database& db, const IndexReader& index, const ConfigFilter& filter) {
-  Scopes scopes;
+  ScopeSet scopes;
   for (const auto& [environment, application] : filter.secret_scopes) {
     if (filter.environment.empty() || environment.empty() || environment == filter.environment)
       scopes.emplace(environment.empty() ? filter.environment : environment, application);
   }
   std::vector<std::uint64_t> found;
   const auto add = [&](std::uint64_t first, std::uint64_t last) {
-    Rows rows = select_published_range(db, first, last, true);
+    RowCursor rows = select_published_range(db, first, last, true);
     while (found.size() <= ConfigFilter::kMaxSearchedSecrets && rows.next()) {
-      const AddressParts address = split_address(rows.get_view(0));
-      if (is_in_scopes(scopes, address.environment, address.application) && AddressRange(filter).contains(rows.get_view(0)))
+      const ConfigAddressParts address = split_config_address(rows.get_string_view(0));
+      if (is_in_scopes(scopes, address.environment, address.application) && AddressRange(filter).contains(rows.get_string_view(0)))
         found.push_back(rows.get_uint(1));
     }
     return found.size() <= ConfigFilter::kMaxSearchedSecrets;
   };
-  if (!scopes.empty()) index.for_each_candidate_range({.list = IndexedList::releases, .query = build_secret_query(scopes)}, add);
+  if (!scopes.empty()) index.for_each_candidate_range({.list = IndexedList::releases, .fts_query = build_secret_index_query(scopes)}, add);
   return found;
 }
 
 // "" if the index cannot help. The configs of one application are a range of keys, and the index lacks their secrets.
 std::string build_search_query(const ConfigFilter& filter) {
   if (!filter.application.empty()) return "";
-  const bool has_text = filter.search_in != SearchTarget::passwords;
-  return build_config_query(filter.scopes, TextSearch(has_text ? filter.text : "").required_substrings());
+  const bool has_text = filter.search_target != SearchTarget::passwords;
+  return build_config_index_query(filter.visible_scopes, TextSearch(has_text ? filter.search_text : "").required_substrings());
 }
 
 // Calls `visitor` for the published configs after the key `after` that can match, in order of key, until it returns false.
@@ -121,7 +121,7 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
   std::uint64_t last_indexed = 0;
   if (const std::string query = build_search_query(filter); !query.empty()) {
     last_indexed = index.last_indexed_id(IndexedList::releases);
-    index.for_each_candidate_range({.list = IndexedList::releases, .query = query, .before_id = last_indexed + 1},
+    index.for_each_candidate_range({.list = IndexedList::releases, .fts_query = query, .before_id = last_indexed + 1},
                [&](std::uint64_t release, std::uint64_t) { return found.push_back(release), true; });
   }
   std::ranges::sort(found, std::greater());
@@ -130,18 +130,18 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
     const auto seek = [&](const std::string& address) {
       return db.query("SELECT key, release FROM config WHERE key >= ? AND deleted = 0 ORDER BY key", address);
     };
-    range.scan(after, seek, [&](const Rows& rows) {
+    range.scan(after, seek, [&](const RowCursor& rows) {
       const std::uint64_t release = rows.get_uint(1);
       const bool is_candidate = release > last_indexed || std::ranges::binary_search(found, release, std::greater());
-      return !is_candidate || visitor(rows.get_view(0), release);
+      return !is_candidate || visitor(rows.get_string_view(0), release);
     });
     return;
   }
   std::map<std::string, std::uint64_t> candidates;
   const auto add_published = [&](std::uint64_t first, std::uint64_t last) {
-    Rows rows = select_published_range(db, first, last, false);
+    RowCursor rows = select_published_range(db, first, last, false);
     while (rows.next()) {
-      if (rows.get_view(0) > after && range.contains(rows.get_view(0))) candidates.emplace(rows.get_string(0), rows.get_uint(1));
+      if (rows.get_string_view(0) > after && range.contains(rows.get_string_view(0))) candidates.emplace(rows.get_string(0), rows.get_uint(1));
     }
   };
   add_published(last_indexed + 1, IndexReader::kMaxEntryId);
@@ -155,19 +155,19 @@ void for_each_candidate(Database& db, const IndexReader& index, const ConfigFilt
 // Nothing if the config does not match.
 std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter& filter, ContentSearch& search,
                                          std::string_view address, std::uint64_t release, bool decrypt_secrets) {
-  const bool reads_content = filter.search_in != SearchTarget::names;
-  Rows row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, release)
+  const bool reads_content = filter.search_target != SearchTarget::names;
+  RowCursor row = reads_content ? select_releases<" FROM release WHERE id = ?">(db, release)
                            : select_rows<kReleaseTable, "WHERE id = ?">(db, release);
   if (!row.next()) return std::nullopt;
   ConfigSearchResult config{kReleaseTable.read(row)};
   config.address_text = address;
-  if (config.secret && (filter.exclude_secrets || filter.search_in == SearchTarget::passwords)) return std::nullopt;
+  if (config.secret && (filter.exclude_secrets || filter.search_target == SearchTarget::passwords)) return std::nullopt;
   if (!reads_content) return config;
   const ReleasePtr stored = config.secret && !decrypt_secrets ? nullptr : read_release(db, row, address);
   std::optional<std::string> decrypted;
   const std::string* content = stored ? &stored->content.unchecked_bytes() : nullptr;
-  if (stored && config.secret && filter.decrypt) {
-    decrypted = filter.decrypt(address, config.number, *content);
+  if (stored && config.secret && filter.decrypt_content) {
+    decrypted = filter.decrypt_content(address, config.number, *content);
     content = decrypted ? &*decrypted : nullptr;
   }
   if (content != nullptr ? !search.match(address, config.format, *content, config.matches) : !search.matches_name(address))
@@ -182,34 +182,34 @@ std::optional<ConfigSearchResult> search_config(Database& db, const ConfigFilter
 }  // namespace
 
 Result<Page<ConfigSearchResult>> Queries::list_configs(const ConfigFilter& filter, const PageRequest& page,
-                                           const VisibilityFilter& visible) const {
-  TRY(const std::string after, decode_cursor(page, kAddressCursor));
+                                           const VisibilityFilter& visibility_filter) const {
+  TRY(const std::string after, decode_cursor(page, kAddressCursorKind));
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<ConfigSearchResult>> {
     Page<ConfigSearchResult> found;
     ContentSearch search(filter);
     std::string last;  // the last key that was searched
     bool timed_out = false;
-    const bool searches_text = !filter.text.empty() && filter.search_in != SearchTarget::names && filter.search_in != SearchTarget::passwords;
+    const bool searches_text = !filter.search_text.empty() && filter.search_target != SearchTarget::names && filter.search_target != SearchTarget::passwords;
     std::vector<std::uint64_t> secrets;
     if (searches_text && filter.application.empty()) secrets = find_searchable_secrets(db, index, filter);
     const bool skips_secrets = secrets.size() > ConfigFilter::kMaxSearchedSecrets;
     if (skips_secrets) secrets.clear();
     for_each_candidate(db, index, filter, after, std::move(secrets), [&](std::string_view address, std::uint64_t release) {
-      if (!is_visible(visible, address)) return true;
+      if (!is_visible(visibility_filter, address)) return true;
       if (search.is_budget_exhausted()) {
-        if (found.remaining++ == 0) found.next = encode_cursor(kAddressCursor, last);
+        if (found.unscanned_count++ == 0) found.next_cursor = encode_cursor(kAddressCursorKind, last);
         return true;
       }
       // SQLite looks at the deadline only every few dozen rows, and parsing one can take long.
-      timed_out = filter.search_in != SearchTarget::names && deadline_.is_expired();
+      timed_out = filter.search_target != SearchTarget::names && deadline_.is_expired();
       if (timed_out) return false;
       last = address;
       auto config = search_config(db, filter, search, address, release, searches_text && !skips_secrets);
-      return !config || add_to_page(found, page.limit, kAddressCursor, *std::move(config),
+      return !config || try_add_to_page(found, page.limit, kAddressCursorKind, *std::move(config),
                                     [](const ConfigSearchResult& entry) { return entry.address_text; });
     });
     if (timed_out) return fail(errors::QueryTooSlow{});
-    found.secrets_skipped = skips_secrets && found.next.empty() && !filter.exclude_secrets;
+    found.secrets_skipped = skips_secrets && found.next_cursor.empty() && !filter.exclude_secrets;
     return found;
   });
 }

@@ -43,13 +43,13 @@ class Lists : public StateTest {
         }
       }
       if (pages != nullptr) *pages = count;
-      if (page->next.empty()) return names;
-      request.cursor = page->next;
+      if (page->next_cursor.empty()) return names;
+      request.cursor = page->next_cursor;
     }
   }
-  std::vector<std::string> configs(const ConfigFilter& filter, std::size_t limit = 1000, const VisibilityFilter& visible = {},
+  std::vector<std::string> configs(const ConfigFilter& filter, std::size_t limit = 1000, const VisibilityFilter& visibility_filter = {},
                                    std::size_t* pages = nullptr) {
-    return all(limit, [&](const PageRequest& page) { return queries.list_configs(filter, page, visible); }, pages);
+    return all(limit, [&](const PageRequest& page) { return queries.list_configs(filter, page, visibility_filter); }, pages);
   }
 };
 
@@ -62,11 +62,11 @@ TEST_F(Lists, FilterByEachPartOfTheKey) {
   EXPECT_THAT(configs({.cluster = "beijing"}), ElementsAre("prod/shop/beijing/a.txt"));
   EXPECT_THAT(configs({.environment = "prod", .application = "shop"}), SizeIs(4));
   EXPECT_THAT(configs({.environment = "prod", .application = "shop", .cluster = "default"}), SizeIs(3));
-  EXPECT_THAT(configs({.environment = "prod", .application = "shop", .cluster = "default", .prefix = "db/"}),
+  EXPECT_THAT(configs({.environment = "prod", .application = "shop", .cluster = "default", .name_prefix = "db/"}),
               ElementsAre("prod/shop/default/db/a.txt", "prod/shop/default/db/b.txt"));
-  EXPECT_THAT(configs({.environment = "prod", .application = "shop", .cluster = "default", .prefix = "db/a.txt"}),
+  EXPECT_THAT(configs({.environment = "prod", .application = "shop", .cluster = "default", .name_prefix = "db/a.txt"}),
               ElementsAre("prod/shop/default/db/a.txt"));
-  EXPECT_THAT(configs({.environment = "prod", .prefix = "db"}), SizeIs(2));
+  EXPECT_THAT(configs({.environment = "prod", .name_prefix = "db"}), SizeIs(2));
   EXPECT_THAT(configs({.environment = "pro"}), IsEmpty());
 }
 
@@ -75,11 +75,11 @@ TEST_F(Lists, SearchInKeysOrContent) {
   apply(commands.publish("dev/shop/default/app.yaml", "url: jdbc:mysql\n"));
   apply(commands.publish("dev/shop/default/中文.yaml", "说明: 数据库\n"));
   commit();
-  EXPECT_THAT(configs({.text = "jdbc"}), ElementsAre("dev/shop/default/jdbc.yaml"));
-  EXPECT_THAT(configs({.text = "jdbc", .search_in = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/app.yaml"));
-  EXPECT_THAT(configs({.text = "数据", .search_in = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/中文.yaml"));
-  EXPECT_THAT(configs({.text = "shop/def"}), SizeIs(3));
-  EXPECT_THAT(configs({.text = "%"}), IsEmpty());
+  EXPECT_THAT(configs({.search_text = "jdbc"}), ElementsAre("dev/shop/default/jdbc.yaml"));
+  EXPECT_THAT(configs({.search_text = "jdbc", .search_target = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/app.yaml"));
+  EXPECT_THAT(configs({.search_text = "数据", .search_target = ConfigFilter::SearchTarget::content}), ElementsAre("dev/shop/default/中文.yaml"));
+  EXPECT_THAT(configs({.search_text = "shop/def"}), SizeIs(3));
+  EXPECT_THAT(configs({.search_text = "%"}), IsEmpty());
 }
 
 TEST_F(Lists, SearchInNestedKeysAndReturnTheirPositions) {
@@ -90,24 +90,24 @@ TEST_F(Lists, SearchInNestedKeysAndReturnTheirPositions) {
   apply(commands.publish("dev/shop/default/port", "nothing", "text"));
   commit();
   using In = ConfigFilter::SearchTarget;
-  EXPECT_THAT(configs({.text = "8080", .search_in = In::keys}), IsEmpty());
-  EXPECT_THAT(configs({.text = "PORT", .search_in = In::all}), SizeIs(3));
-  const auto found = queries.list_configs({.text = "server.port", .search_in = In::all}, {}, {}).value().items;
+  EXPECT_THAT(configs({.search_text = "8080", .search_target = In::keys}), IsEmpty());
+  EXPECT_THAT(configs({.search_text = "PORT", .search_target = In::all}), SizeIs(3));
+  const auto found = queries.list_configs({.search_text = "server.port", .search_target = In::all}, {}, {}).value().items;
   ASSERT_THAT(found, SizeIs(2));
   EXPECT_THAT(found[0].matches, ElementsAre(TextMatch{.line = 2, .text = "  port: 8080", .key = "server.port"}));
   EXPECT_THAT(found[1].matches, ElementsAre(TextMatch{.line = 1, .text = "", .key = "server.port"}));
-  EXPECT_THAT(queries.list_configs({.text = "port"}, {}, {}).value().items.at(0).matches, IsEmpty());
+  EXPECT_THAT(queries.list_configs({.search_text = "port"}, {}, {}).value().items.at(0).matches, IsEmpty());
 }
 
 TEST_F(Lists, ReturnPublishedConfigsWithoutDeletedOnes) {
   run_ok(commands.publish("dev/shop/default/a.txt", "1", "text"));
   run_ok(commands.publish("dev/shop/default/a.txt", "22", "text"));
   run_ok(commands.publish("dev/shop/default/b.txt", "x", "text"));
-  run_ok(commands.remove("dev/shop/default/b.txt"));
+  run_ok(commands.delete_config("dev/shop/default/b.txt"));
   const auto page = queries.list_configs({}, {}, {}).value();
   ASSERT_THAT(page.items, SizeIs(1));
   EXPECT_EQ(page.items[0].number, 2);
-  EXPECT_EQ(page.items[0].size, 2);
+  EXPECT_EQ(page.items[0].size_bytes, 2);
   EXPECT_EQ(page.items[0].sha256, sha256_hex("22"));
   EXPECT_EQ(page.items[0].author, "wang");
 }
@@ -154,9 +154,9 @@ TEST_F(Lists, RejectInvalidLimitsAndCursors) {
 TEST_F(Lists, ContinueTheirPagesDespiteChanges) {
   publish_all({"dev/shop/default/a", "dev/shop/default/c", "dev/shop/default/e"});
   const auto first = queries.list_configs({}, {.limit = 2}, {}).value();
-  run_ok(commands.remove("dev/shop/default/c"));
+  run_ok(commands.delete_config("dev/shop/default/c"));
   publish_all({"dev/shop/default/b", "dev/shop/default/d"});
-  const auto second = queries.list_configs({}, {.limit = 2, .cursor = first.next}, {}).value();
+  const auto second = queries.list_configs({}, {.limit = 2, .cursor = first.next_cursor}, {}).value();
   ASSERT_THAT(second.items, SizeIs(2));
   EXPECT_EQ(second.items[0].address_text, "dev/shop/default/d");
   EXPECT_EQ(second.items[1].address_text, "dev/shop/default/e");
@@ -171,7 +171,7 @@ TEST_F(Lists, OmitTheContentOfDrafts) {
   EXPECT_EQ(page.items[0].address, "dev/shop/default/a.json");
   EXPECT_EQ(page.items[0].format, Format::json);
   EXPECT_EQ(page.items[0].content, "");
-  EXPECT_EQ(page.items[0].size, 2);
+  EXPECT_EQ(page.items[0].size_bytes, 2);
   EXPECT_EQ(page.items[1].md5, md5_hex("hello"));
   const auto hidden = [](const ConfigAddress& entry) { return entry.environment == "prod"; };
   EXPECT_THAT(all(1, [&](const PageRequest& request) { return queries.list_drafts({}, request, hidden); }),
@@ -196,26 +196,26 @@ TEST_F(StateTest, CountsConfigs) {
   run_ok(commands.publish("dev/shop/default/a.txt", "1", "text"));
   run_ok(commands.publish("dev/shop/default/a.txt", "2", "text"));
   run_ok(commands.publish("dev/shop/default/b.txt", "2", "text"));
-  run_ok(commands.remove("dev/shop/default/b.txt"));
+  run_ok(commands.delete_config("dev/shop/default/b.txt"));
   run_ok(commands.save_draft("dev/shop/default/c.txt", "2", "text"));
-  const auto counts = queries.counts().value();
+  const auto counts = queries.count_rows().value();
   EXPECT_EQ(counts.environments, 3);
   EXPECT_EQ(counts.applications, 1);
   EXPECT_EQ(counts.releases, 4);
   EXPECT_EQ(counts.drafts, 1);
   EXPECT_EQ(counts.users, 1);
   EXPECT_EQ(counts.access_keys, 0);
-  EXPECT_EQ(counts.audit_records, audit().size());
+  EXPECT_EQ(counts.audit_records, audit_records().size());
 }
 
 TEST_F(StateTest, RunsQueriesOnSeveralThreadsWhileApplying) {
-  const auto before = queries.counts().value();
+  const auto before = queries.count_rows().value();
   std::atomic<bool> stop = false;
   std::vector<std::jthread> askers;
   for (int i = 0; i < 8; ++i) {  // more than there are connections
     askers.emplace_back([&] {
       while (!stop) {
-        const auto counts = queries.counts();
+        const auto counts = queries.count_rows();
         ASSERT_TRUE(counts) << counts.error().message;
         ASSERT_EQ(counts->releases % 10, 0);                            // batches are atomic
         const std::uint64_t scope_records = counts->releases == 0 ? 0 : 2;  // application and cluster
@@ -255,13 +255,13 @@ TEST_F(Lists, AgreeWithASimpleModel) {
     if (any(3) == 0) filter.environment = kEnvironments[any(3)];
     if (any(2) == 0) filter.application = kParts[any(6)];
     if (any(2) == 0) filter.cluster = kParts[any(6)];
-    if (any(2) == 0) filter.prefix = kParts[any(6)];
-    if (any(4) == 0) filter.text = kParts[any(6)];
+    if (any(2) == 0) filter.name_prefix = kParts[any(6)];
+    if (any(4) == 0) filter.search_text = kParts[any(6)];
     std::vector<std::string> expected;
     const auto is = [](const std::string& pattern, const std::string& part) { return pattern.empty() || pattern == part; };
     for (const auto& [entry, parts] : parsed) {
       if (is(filter.environment, parts.environment) && is(filter.application, parts.application) &&
-          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.prefix) && entry.contains(filter.text)) {
+          is(filter.cluster, parts.cluster) && parts.name.starts_with(filter.name_prefix) && entry.contains(filter.search_text)) {
         expected.push_back(entry);
       }
     }
@@ -296,7 +296,7 @@ TEST_F(Lists, TakeTimeProportionalToTheResult) {
     fetch();
     return clock.looks();
   };
-  const int everything = cost([&] { EXPECT_TRUE(counted.list_configs({.text = "nowhere"}, {}, {})); });
+  const int everything = cost([&] { EXPECT_TRUE(counted.list_configs({.search_text = "nowhere"}, {}, {})); });
   EXPECT_GE(everything, 50);
   EXPECT_LE(cost([&] { EXPECT_THAT(counted.list_configs({.application = "7"}, {}, {})->items, SizeIs(kConfigsPerApplication)); }),
             everything / 10);
@@ -306,7 +306,7 @@ TEST_F(Lists, TakeTimeProportionalToTheResult) {
             }),
             everything / 10);
   EXPECT_LE(cost([&] { EXPECT_THAT(counted.list_clusters("", "7").value(), SizeIs(10)); }), everything / 10);
-  EXPECT_LE(cost([&] { EXPECT_EQ(counted.counts()->releases, kApplications * kConfigsPerApplication); }), everything / 10);
+  EXPECT_LE(cost([&] { EXPECT_EQ(counted.count_rows()->releases, kApplications * kConfigsPerApplication); }), everything / 10);
 }
 
 class Deadlines : public StateTest {
@@ -329,7 +329,7 @@ TEST_F(Deadlines, StopASlowQueryButNotTheNext) {
   };
   EXPECT_EQ(hurried.list_configs({}, {.limit = 1000}, slow).error().code, Code::timeout);
   EXPECT_EQ(hurried.list_audit_records({.actor = "nobody"}, {}).error().code, Code::timeout);
-  EXPECT_EQ(hurried.list_configs({.text = "nothing", .search_in = ConfigFilter::SearchTarget::content}, {}, {}).error().code, Code::timeout);
+  EXPECT_EQ(hurried.list_configs({.search_text = "nothing", .search_target = ConfigFilter::SearchTarget::content}, {}, {}).error().code, Code::timeout);
   EXPECT_THAT(queries.list_configs({}, {.limit = 1000}, slow).value().items, SizeIs(200)) << "on the same connection";
 }
 
@@ -347,9 +347,9 @@ TEST_F(Deadlines, EndTheWaitForAConnection) {
     EXPECT_TRUE(item.list_configs({}, {}, hold));
   });
   taken.wait();
-  EXPECT_EQ(item.with_deadline(in(std::chrono::milliseconds(1))).counts().error().code, Code::timeout);
+  EXPECT_EQ(item.with_deadline(in(std::chrono::milliseconds(1))).count_rows().error().code, Code::timeout);
   released.count_down();
-  EXPECT_TRUE(item.counts());
+  EXPECT_TRUE(item.count_rows());
 }
 
 TEST_F(Deadlines, EndTheWaitForACommit) {

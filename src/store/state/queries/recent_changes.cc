@@ -22,7 +22,7 @@ constexpr std::uint64_t kMaxSummaryBytes = 256u << 10, kMaxPageSummaryBytes = 4u
 
 // The applications in the scopes. Each costs one seek.
 std::set<AppScope> expand_scopes(Database& db, const std::set<AppScope>& scopes) {
-  const auto first_text = [](Rows rows) { return rows.next() ? rows.get_string(0) : std::string(); };
+  const auto first_text = [](RowCursor rows) { return rows.next() ? rows.get_string(0) : std::string(); };
   const auto environment_after = [&](const std::string& name) {
     return first_text(db.query("SELECT min(environment) FROM change_log WHERE environment > ?", name));
   };
@@ -53,7 +53,7 @@ std::set<AppScope> expand_scopes(Database& db, const std::set<AppScope>& scopes)
 
 class ChangeLogReader {
  public:
-  ChangeLogReader(Database& db, const ChangeFilter& filter) : db_(db), filter_(filter) {}
+  ChangeLogReader(Database& db, const RecentChangeFilter& filter) : db_(db), filter_(filter) {}
 
   // The newest selected revision before this one, in one application or (null) anywhere; 0: none from `oldest` on.
   Revision previous(Revision before, const AppScope* scope, Revision oldest = 0) {
@@ -64,7 +64,7 @@ class ChangeLogReader {
         " revision < ?1 AND revision >= ?5 AND (time < ?2 OR (time < ?3 AND (?4 = '' OR author = ?4))) "
         "ORDER BY revision DESC LIMIT 1";
     const std::string& author = filter_.author;
-    Rows rows =
+    RowCursor rows =
         scope != nullptr
             ? select<"INDEXED BY change_log_of_application WHERE environment = ?6 AND application = ?7 AND", kSelected>(
                   before, since, until, author, oldest, scope->first, scope->second)
@@ -79,7 +79,7 @@ class ChangeLogReader {
 #define CC_CHANGE_COLUMNS                                                                                          \
   "SELECT environment, application, time, author, action, comment, emergency, change_request, first_id, configs, " \
   "gray_key, gray_name, gray_share, failed_key, failure, inconclusive FROM change_log "
-    Rows rows = scope == nullptr
+    RowCursor rows = scope == nullptr
                     ? db_.query(CC_CHANGE_COLUMNS "WHERE revision = ? ORDER BY part", change.revision)
                     : db_.query(CC_CHANGE_COLUMNS
                                 "INDEXED BY change_log_of_application WHERE environment = ? AND application = ? "
@@ -91,14 +91,14 @@ class ChangeLogReader {
       if (!is_in_scopes(filter_.scopes, environment, application)) continue;
       const bool is_release_row = rows.get_uint(8) != 0;
       // The rollout that these releases have replaced.
-      if (change.has_releases && rows.get_view(4) == AuditAction::gray_abandon) continue;
+      if (change.has_releases && rows.get_string_view(4) == AuditAction::gray_abandon) continue;
       if (change.scopes.empty()) {
         change.has_releases = is_release_row;
-        change.time = rows.get_time(2);
+        change.time = rows.get_timestamp(2);
         change.author = rows.get_string(3);
         change.comment = rows.get_string(5);
-        change.emergency = rows.get_string(6);
-        change.change_request = rows.get_uint(7);
+        change.emergency_reason = rows.get_string(6);
+        change.change_request_number = rows.get_uint(7);
         change.gray_name = rows.get_string(11);
         change.gray_share = static_cast<std::uint32_t>(rows.get_uint(12));
       }
@@ -106,7 +106,7 @@ class ChangeLogReader {
       change.scopes.insert(fmt::format("{}/{}", environment, application));
       change.config_count += rows.get_uint(9);
       const bool is_better = !change.failure || (change.failure->inconclusive && !rows.get_bool(15));
-      if (is_better && !rows.get_view(13).empty()) {
+      if (is_better && !rows.get_string_view(13).empty()) {
         change.failure = ChangeFailure{.address = rows.get_string(13),
                                          .reason = rows.get_string(14),
                                          .inconclusive = rows.get_bool(15),
@@ -128,7 +128,7 @@ class ChangeLogReader {
 
  private:
   template <SqlLiteral... Rest>
-  Rows select(const auto&... values) {
+  RowCursor select(const auto&... values) {
     static constexpr detail::SqlBuffer kSql = [] {
       detail::SqlBuffer sql;
       sql.append("SELECT revision, time FROM change_log ", Rest.text...);
@@ -156,12 +156,12 @@ class ChangeLogReader {
   }
 
   ReleasePtr release_with_id(std::uint64_t id, const std::string& address) {
-    Rows rows = select_releases<" FROM release WHERE release.id = ?">(db_, id);
+    RowCursor rows = select_releases<" FROM release WHERE release.id = ?">(db_, id);
     return rows.next() ? read_release(db_, rows, address) : nullptr;
   }
 
   void add_releases(std::uint64_t first, std::uint64_t count, RevisionSummary& change) {
-    Rows rows = db_.query(
+    RowCursor rows = db_.query(
         "SELECT r.id, r.config, r.version, r.deleted, r.size, c.key, c.release <> r.id, r.secret OR newest.secret "
         "FROM release r CROSS JOIN config c ON c.number = r.config CROSS JOIN release newest ON newest.id = c.release "
         "WHERE r.id >= ? AND r.id < ? ORDER BY r.id",
@@ -174,9 +174,9 @@ class ChangeLogReader {
                                                                         .new_release_number = deleted ? 0 : release_number,
                                                                         .secret = rows.get_bool(7),
                                                                         .superseded = rows.get_bool(6)});
-      const ReleaseRef oldest = first_release_in_revision(db_, number, {id, release_number}, change.revision);
+      const ReleaseRef oldest = find_first_release_in_revision(db_, number, {id, release_number}, change.revision);
       if (oldest.id == number) continue;  // the number of a config is the id of its first release
-      Rows previous = db_.query(
+      RowCursor previous = db_.query(
           "SELECT id, version, deleted, size, secret FROM release WHERE config = ? AND version <= ? AND id < ? "
           "ORDER BY version DESC, id DESC LIMIT 1",
           number, release_number, oldest.id);
@@ -197,7 +197,7 @@ class ChangeLogReader {
   // With contents only if the gray release got one in this revision.
   ChangedConfig gray_config(std::string address, const RevisionSummary& change) {
     ChangedConfig config{.address = std::move(address)};
-    Rows rows = db_.query(
+    RowCursor rows = db_.query(
         "SELECT base.id, base.version, base.size + g.size, g.secret OR base.secret OR newest.secret "
         "FROM gray_content g CROSS JOIN config c ON c.key = g.key CROSS JOIN release newest "
         "ON newest.id = c.release CROSS JOIN release base ON base.config = c.number AND base.version = g.base_version "
@@ -212,14 +212,14 @@ class ChangeLogReader {
   }
 
   Database& db_;
-  const ChangeFilter& filter_;
+  const RecentChangeFilter& filter_;
   std::uint64_t budget_ = kMaxPageSummaryBytes;
 };
 
 }  // namespace
 
-std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
-                                                  Revision before, std::size_t limit) {
+std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index, const RecentChangeFilter& filter,
+                                                  Revision before_revision, std::size_t limit) {
   ChangeLogReader reader(db, filter);
   std::vector<RevisionSummary> found;
   const auto read_range = [&](Revision first, Revision last) {
@@ -233,16 +233,16 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
   };
   // Emergencies are few, and have a list of their own in the state.
   if (filter.emergency_only) {
-    read_range(0, before - 1);
+    read_range(0, before_revision - 1);
     return found;
   }
   const bool has_environment = std::ranges::any_of(filter.scopes, [](const auto& item) { return item.second.empty(); });
   if (filter.scopes.contains({"", ""}) || (has_environment && index.last_indexed_id(IndexedList::changes) != 0)) {
     index.for_each_candidate_range({.list = IndexedList::changes,
-                .query = build_change_query(filter.scopes, filter.author),
-                .from = filter.since,
-                .to = filter.until,
-                .before_id = before},
+                .fts_query = build_change_index_query(filter.scopes, filter.author),
+                .since = filter.since,
+                .until = filter.until,
+                .before_id = before_revision},
                read_range);
     return found;
   }
@@ -254,7 +254,7 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
     if (const Revision revision = reader.previous(from, scope); revision != 0) heads[revision].insert(scope);
   };
   for (const AppScope& scope : app_scopes)
-    advance(&scope, before);
+    advance(&scope, before_revision);
   while (found.size() < limit && !heads.empty()) {
     const auto latest = heads.extract(std::prev(heads.end()));
     std::vector<const AppScope*> changed(latest.mapped().begin(), latest.mapped().end());
@@ -269,34 +269,34 @@ std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader
   return found;
 }
 
-Result<Page<RevisionSummary>> Queries::list_recent_changes(const ChangeFilter& filter, const PageRequest& page) const {
+Result<Page<RevisionSummary>> Queries::list_recent_changes(const RecentChangeFilter& filter, const PageRequest& page) const {
   TRY(const Revision before, decode_numeric_cursor(page, kChangeCursor, kMaxNumber));
   return query_indexed([&](Database& db, const IndexReader& index) -> Result<Page<RevisionSummary>> {
     Page<RevisionSummary> found;
     const auto name = [](const RevisionSummary& change) { return std::to_string(change.revision); };
     for (RevisionSummary& change : read_recent_changes(db, index, filter, before, page.limit + 1))
-      add_to_page(found, page.limit, kChangeCursor, std::move(change), name);
+      try_add_to_page(found, page.limit, kChangeCursor, std::move(change), name);
     return found;
   });
 }
 
-Result<std::vector<PublishedContent>> Queries::get_published_contents(const std::vector<std::string>& addresses) const {
-  return query_committed([&](Database& db) -> Result<std::vector<PublishedContent>> {
-    using FailureMark = PublishedContent::FailureMark;
-    std::vector<PublishedContent> found;
+Result<std::vector<PublishedConfigStatus>> Queries::get_published_statuses(const std::vector<std::string>& addresses) const {
+  return query_committed([&](Database& db) -> Result<std::vector<PublishedConfigStatus>> {
+    using FailureVerdict = PublishedConfigStatus::FailureVerdict;
+    std::vector<PublishedConfigStatus> found;
     for (const std::string& address : addresses) {
-      const ConfigAddress scope = ConfigAddress::from_parts(split_address(address));
-      Rows rows = db.query(
+      const ConfigAddress scope = ConfigAddress::from_parts(split_config_address(address));
+      RowCursor rows = db.query(
           "SELECT r.revision, l.time, l.failed_key <> '', l.inconclusive, ifnull(h.history, '') FROM config c "
           "CROSS JOIN release r ON r.id = c.release CROSS JOIN change_log l INDEXED BY change_log_of_application "
           "ON l.environment = ?2 AND l.application = ?3 AND l.revision = r.revision "
           "LEFT JOIN gray_history h ON h.key = c.key WHERE c.key = ?1 AND c.deleted = 0 LIMIT 1",
           address, scope.environment, scope.application);
       if (!rows.next()) continue;
-      PublishedContent entry{.address = address, .revision = rows.get_uint(0), .content_id = rows.get_uint(0), .time = rows.get_time(1)};
-      if (rows.get_bool(2)) entry.failure_mark = rows.get_bool(3) ? FailureMark::inconclusive : FailureMark::conclusive;
-      if (!rows.get_view(4).empty()) {
-        TRY(const GrayHistory history, GrayHistory::parse(rows.get_view(4)));
+      PublishedConfigStatus entry{.address = address, .revision = rows.get_uint(0), .content_id = rows.get_uint(0), .published_at = rows.get_timestamp(1)};
+      if (rows.get_bool(2)) entry.failure_verdict = rows.get_bool(3) ? FailureVerdict::inconclusive : FailureVerdict::conclusive;
+      if (!rows.get_string_view(4).empty()) {
+        TRY(const GrayHistory history, GrayHistory::parse(rows.get_string_view(4)));
         entry.content_id = history.latest().main;
         entry.has_newer_gray = history.latest().revision > entry.revision;
       }
@@ -306,10 +306,10 @@ Result<std::vector<PublishedContent>> Queries::get_published_contents(const std:
   });
 }
 
-Result<std::uint64_t> Queries::count_revision_releases(Revision revision, const std::string& prefix) const {
-  const ConfigAddress scope = ConfigAddress::from_parts(split_address(prefix));
+Result<std::uint64_t> Queries::count_revision_releases(Revision revision, const std::string& address_prefix) const {
+  const ConfigAddress scope = ConfigAddress::from_parts(split_config_address(address_prefix));
   return query([&](Database& db) -> Result<std::uint64_t> {
-    Rows rows = db.query(
+    RowCursor rows = db.query(
         "SELECT sum(configs) FROM change_log WHERE revision = ?1 AND first_id <> 0 AND ?2 IN ('', environment) "
         "AND ?3 IN ('', application)",
         revision, scope.environment, scope.application);

@@ -19,8 +19,8 @@ namespace cc::state {
 class Database;
 class IndexReader;
 
-struct ChangeFilter {
-  Scopes scopes{{"", ""}};
+struct RecentChangeFilter {
+  ScopeSet scopes{{"", ""}};
   std::optional<Timestamp> since{}, until{};  // since <= time < until
   std::string author{};                  // "": any
   bool emergency_only = false;                // only emergencies
@@ -43,15 +43,15 @@ struct ChangeFailure {
 };
 
 // The published release of a config, for the job that watches its instances.
-struct PublishedContent {
-  enum class FailureMark : unsigned char { none, inconclusive, conclusive };
+struct PublishedConfigStatus {
+  enum class FailureVerdict : unsigned char { none, inconclusive, conclusive };
 
   std::string address{};
   Revision revision = 0;
   Revision content_id = 0;  // content_id()
-  Timestamp time{};
+  Timestamp published_at{};
   bool has_newer_gray = false;  // a gray release has changed since
-  FailureMark failure_mark = FailureMark::none;       // by log::RecordFailure, also for another config of its application and revision
+  FailureVerdict failure_verdict = FailureVerdict::none;       // by log::RecordFailure, also for another config of its application and revision
 };
 
 // One revision, as far as it is within the scopes.
@@ -60,8 +60,8 @@ struct RevisionSummary {
 
   Revision revision = 0;
   Timestamp time{};
-  std::string author{}, action{}, comment{}, emergency{}, gray_name{};
-  std::uint64_t change_request = 0;
+  std::string author{}, action{}, comment{}, emergency_reason{}, gray_name{};
+  std::uint64_t change_request_number = 0;
   std::uint32_t gray_share = 0;
   bool has_releases = false;       // false: it has only changed gray releases
   bool gray_active = false;          // that gray release has not ended
@@ -71,8 +71,8 @@ struct RevisionSummary {
   std::optional<ChangeFailure> failure{};  // of several applications: the first one, or the first conclusive one
 };
 
-// At most `limit` revisions that are older than `before`.
-std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index, const ChangeFilter& filter,
-                                                  Revision before, std::size_t limit);
+// At most `limit` revisions that are older than `before_revision`.
+std::vector<RevisionSummary> read_recent_changes(Database& db, const IndexReader& index, const RecentChangeFilter& filter,
+                                                  Revision before_revision, std::size_t limit);
 
 }  // namespace cc::state

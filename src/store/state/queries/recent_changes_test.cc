@@ -23,16 +23,16 @@ class RecentChanges : public StateTest {
   }
 
   void publish_together(int count, int value) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     for (int i = 0; i < count; ++i) {
-      CommandFactory::add(*command.mutable_publish_configs(), fmt::format("prod/wide/default/{}.yaml", i),
+      CommandFactory::add_config(*command.mutable_publish_configs(), fmt::format("prod/wide/default/{}.yaml", i),
                     fmt::format("a: {}\n", value), "yaml");
     }
     run_ok(command);
   }
 
   // The instructions that SQLite runs for the first page.
-  std::uint64_t count_page_steps(const ChangeFilter& filter, std::size_t expected_items) {
+  std::uint64_t count_page_steps(const RecentChangeFilter& filter, std::size_t expected_items) {
     Database database(file, Database::OpenMode::read);
     read_recent_changes(database, {}, filter, kFromLatest, expected_items);  // reads the schema
     std::uint64_t steps = 0;
@@ -80,7 +80,7 @@ TEST_F(RecentChanges, TakeTheSameWorkForALargeRevision) {
 class FailedChanges : public StateTest {
  protected:
   void fail_with(const std::string& config, Revision failed_revision, const std::string& reason, bool inconclusive = false) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::RecordFailure& op = *command.mutable_record_failure();
     set_address(*op.mutable_address(), config);
     op.set_revision(failed_revision);
@@ -91,18 +91,18 @@ class FailedChanges : public StateTest {
   // Publishes kAddress, and starts a gray release of it with steps.
   void start_steps() {
     run_ok(commands.publish(kAddress, "a: 1\n"));
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::PutGrayRelease& op = *command.mutable_put_gray_release();
     set_address(*op.mutable_address(), kAddress);
     op.set_name("canary");
     op.set_share(1000);
     op.set_steps(serialize(GraySteps{.shares = {5000, kGraySlotCount}, .interval = std::chrono::minutes(1), .promote = true}));
     log::PublishConfigs contents;
-    *op.mutable_content() = CommandFactory::add(contents, kAddress, "a: 2\n");
+    *op.mutable_content() = CommandFactory::add_config(contents, kAddress, "a: 2\n");
     run_ok(command);
   }
   void step(const std::string& pause_because = "") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.set_actor("system");
     log::StepGrayRelease& op = *command.mutable_step_gray_release();
     set_address(*op.mutable_address(), kAddress);
@@ -113,7 +113,7 @@ class FailedChanges : public StateTest {
     run_ok(command);
   }
   void end(bool promote, const std::string& leader_reason) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::EndGrayRelease& op = *command.mutable_end_gray_release();
     set_address(*op.mutable_address(), kAddress);
     op.set_name("canary");
@@ -121,7 +121,7 @@ class FailedChanges : public StateTest {
     op.set_reason(leader_reason);
     run_ok(command);
   }
-  std::vector<RevisionSummary> changes(const ChangeFilter& filter = {}) const {
+  std::vector<RevisionSummary> changes(const RecentChangeFilter& filter = {}) const {
     return queries.list_recent_changes(filter, {}).value().items;
   }
   std::vector<std::string> actions() const {
@@ -130,7 +130,7 @@ class FailedChanges : public StateTest {
       all.push_back(entry.action);
     return all;
   }
-  std::size_t records() const { return audit({.action = "release.fail"}).size(); }
+  std::size_t records() const { return audit_records({.action = "release.fail"}).size(); }
 };
 
 TEST_F(FailedChanges, AreMarkedOnceAndAgainOnlyByConclusiveEvidence) {
@@ -161,8 +161,8 @@ TEST_F(FailedChanges, AreNotMarkedAfterTheNextRelease) {
 
 TEST_F(FailedChanges, AreShownOnlyToReadersOfTheApplication) {
   log::Command command = commands.publish(kAddress, "a: 1\n");
-  CommandFactory::add(*command.mutable_publish_configs(), kOtherAddress, "a: 1\n");
-  CommandFactory::add(*command.mutable_publish_configs(), "prod/bank/default/a.yaml", "a: 1\n");
+  CommandFactory::add_config(*command.mutable_publish_configs(), kOtherAddress, "a: 1\n");
+  CommandFactory::add_config(*command.mutable_publish_configs(), "prod/bank/default/a.yaml", "a: 1\n");
   const Revision bad = run_ok(command).revision();
   fail_with(kAddress, bad, "shop-1 refused it");
   fail_with(kOtherAddress, bad, "shop-1 refused it");

@@ -18,10 +18,10 @@ namespace {
 
 std::map<std::string, AccessSnapshot::Account> read_accounts(Database& database) {
   std::map<std::string, AccessSnapshot::Account> result;
-  for (Rows rows = database.query(
+  for (RowCursor rows = database.query(
            "SELECT name, created, disabled, password_hash, group_names, disabled_by_directory, account FROM user");
        rows.next();)
-    result[rows.get_string(0)] = {.created_ms = rows.get_int(1),
+    result[rows.get_string(0)] = {.created_at_ms = rows.get_int(1),
                          .disabled = rows.get_bool(2),
                          .password_hash = rows.get_string(3),
                          .groups = rows.get_string(4),
@@ -30,10 +30,10 @@ std::map<std::string, AccessSnapshot::Account> read_accounts(Database& database)
   return result;
 }
 
-std::set<AccessSnapshot::RoleGrant> read_role_grant_rows(Rows rows) {
+std::set<AccessSnapshot::RoleGrant> read_role_grant_rows(RowCursor rows) {
   std::set<AccessSnapshot::RoleGrant> result;
   while (rows.next()) {
-    result.insert(AccessSnapshot::RoleGrant{.user = rows.get_string(0),
+    result.insert(AccessSnapshot::RoleGrant{.grantee = rows.get_string(0),
                                       .role = rows.get_string(1),
                                       .environment = rows.get_string(2),
                                       .application = rows.get_string(3),
@@ -55,19 +55,19 @@ Grant to_grant(const AccessSnapshot::RoleGrant& row) {
           .scope = {.environment = row.environment, .application = row.application, .team = row.team}};
 }
 
-std::set<AccessSnapshot::Member> read_team_members(Database& database) {
-  std::set<AccessSnapshot::Member> result;
-  for (Rows rows = database.query("SELECT team, is_group, name, admin FROM team_member"); rows.next();) {
-    result.insert(AccessSnapshot::Member{
-        .team = rows.get_string(0), .is_group = rows.get_bool(1), .name = rows.get_string(2), .admin = rows.get_bool(3)});
+std::set<AccessSnapshot::TeamMembership> read_team_members(Database& database) {
+  std::set<AccessSnapshot::TeamMembership> result;
+  for (RowCursor rows = database.query("SELECT team, is_group, name, admin FROM team_member"); rows.next();) {
+    result.insert(AccessSnapshot::TeamMembership{
+        .team = rows.get_string(0), .is_group = rows.get_bool(1), .name = rows.get_string(2), .is_admin = rows.get_bool(3)});
   }
   return result;
 }
 
 std::map<std::string, AccessSnapshot::AccessKeyInfo> read_unrevoked_keys(Database& database) {
   std::map<std::string, AccessSnapshot::AccessKeyInfo> result;
-  for (Rows rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0"); rows.next();)
-    result[rows.get_string(0)] = {.encrypted_text = rows.get_string(1), .applications = rows.get_string(2)};
+  for (RowCursor rows = database.query("SELECT id, sealed, applications FROM access_key WHERE revoked = 0"); rows.next();)
+    result[rows.get_string(0)] = {.encrypted_key = rows.get_string(1), .applications = rows.get_string(2)};
   return result;
 }
 
@@ -75,39 +75,39 @@ std::map<std::string, AccessSnapshot::AccessKeyInfo> read_unrevoked_keys(Databas
 // The second hash is for a rotation, which changes the bytes of the receiver but not the revision.
 std::map<std::string, std::array<std::string, 2>> read_receiver_hashes(Database& database) {
   std::map<std::string, std::array<std::string, 2>> result;
-  for (Rows rows = database.query("SELECT name, name || '/' || made || '/' || shows_values || '/' || hex(address) || "
+  for (RowCursor rows = database.query("SELECT name, name || '/' || made || '/' || shows_values || '/' || hex(address) || "
                                   "'/' || hex(secret), name || '/' || made || '/' || revision FROM subscription");
        rows.next();) {
-    result[rows.get_string(0)] = {sha256_hex(rows.get_view(1)), sha256_hex(rows.get_view(2))};
+    result[rows.get_string(0)] = {sha256_hex(rows.get_string_view(1)), sha256_hex(rows.get_string_view(2))};
   }
   return result;
 }
 
 std::set<std::uint64_t> read_request_numbers(Database& database, const std::string& status) {
   std::set<std::uint64_t> result;
-  for (Rows rows = database.query("SELECT number FROM change_request WHERE status = ?", status); rows.next();)
+  for (RowCursor rows = database.query("SELECT number FROM change_request WHERE status = ?", status); rows.next();)
     result.insert(rows.get_uint(0));
   return result;
 }
 
 std::string read_wrapped_keyring(Database& database) {
-  Rows rows = database.query("SELECT wrapped FROM keyring");
+  RowCursor rows = database.query("SELECT wrapped FROM keyring");
   return rows.next() ? rows.get_string(0) : std::string();
 }
 
 AccessSnapshot::RoleGrant full_admin_grant(const std::string& user) {
-  return {.user = user, .role = "admin"};
+  return {.grantee = user, .role = "admin"};
 }
 
 // Not by ChangeGrant, which protects the last administrator. ensure_administrator() does that afterwards.
 void remove_revoked_grants(ApplyContext& context, const AccessSnapshot& snapshot, const std::set<std::string>& deleted_users) {
   for (const AccessSnapshot::RoleGrant& grant : read_role_grants(context.db)) {
-    if (snapshot.grants.contains(grant) && !deleted_users.contains(grant.user)) continue;
+    if (snapshot.grants.contains(grant) && !deleted_users.contains(grant.grantee)) continue;
     context.db.execute(
         "DELETE FROM role_grant WHERE user = ? AND role = ? AND environment = ? AND application = ? AND team = ?",
-        grant.user, grant.role, grant.environment, grant.application, grant.team);
-    context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.revision(), grant.user);
-    context.audit_change(AuditAction::grant_revoke, grant.user, describe_grant(to_grant(grant)), "");
+        grant.grantee, grant.role, grant.environment, grant.application, grant.team);
+    context.db.execute("UPDATE user SET revision = ? WHERE name = ?", context.ensure_revision(), grant.grantee);
+    context.audit_change(AuditAction::grant_revoke, grant.grantee, grant_to_audit_json(to_grant(grant)), "");
   }
 }
 
@@ -116,10 +116,10 @@ Result<> ensure_administrator(ApplyContext& context, const AccessSnapshot& snaps
   const auto grants = read_role_grants(context.db);
   const auto accounts = read_accounts(context.db);
   for (const auto& [name, account] : accounts) {
-    if (!account.disabled && !snapshot.users.at(name).disabled && grants.contains(full_admin_grant(name))) return {};
+    if (!account.disabled && !snapshot.accounts_by_name.at(name).disabled && grants.contains(full_admin_grant(name))) return {};
   }
   bool added = false;
-  for (const auto& [name, account] : snapshot.users) {
+  for (const auto& [name, account] : snapshot.accounts_by_name) {
     if (account.disabled || !snapshot.grants.contains(full_admin_grant(name))) continue;
     if (account.password_hash.empty() && !accounts.contains(name)) continue;  // a user of single sign-on
     added = true;
@@ -140,8 +140,8 @@ Result<> ensure_administrator(ApplyContext& context, const AccessSnapshot& snaps
 Result<> restrict_users(ApplyContext& context, const AccessSnapshot& snapshot) {
   std::set<std::string> deleted;
   for (const auto& [name, account] : read_accounts(context.db)) {
-    const auto found = snapshot.users.find(name);
-    if (found == snapshot.users.end() || found->second.created_ms != account.created_ms) deleted.insert(name);
+    const auto found = snapshot.accounts_by_name.find(name);
+    if (found == snapshot.accounts_by_name.end() || found->second.created_at_ms != account.created_at_ms) deleted.insert(name);
   }
   remove_revoked_grants(context, snapshot, deleted);
   for (const std::string& name : deleted) {
@@ -151,7 +151,7 @@ Result<> restrict_users(ApplyContext& context, const AccessSnapshot& snapshot) {
   }
   TRYV(ensure_administrator(context, snapshot));
   for (const auto& [name, account] : read_accounts(context.db)) {
-    const AccessSnapshot::Account& newer = snapshot.users.at(name);
+    const AccessSnapshot::Account& newer = snapshot.accounts_by_name.at(name);
     log::PutUser op;
     op.set_name(name);
     if (newer.password_hash != account.password_hash) op.set_password_hash(newer.password_hash);
@@ -174,7 +174,7 @@ Result<> restrict_users(ApplyContext& context, const AccessSnapshot& snapshot) {
 // The next login of a person of the provider or the directory would create the user anew, and enabled.
 Result<> add_disabled_external_users(ApplyContext& context, const AccessSnapshot& snapshot) {
   const auto known = read_accounts(context.db);
-  for (const auto& [name, account] : snapshot.users) {
+  for (const auto& [name, account] : snapshot.accounts_by_name) {
     if (!account.disabled || account.disabled_by_directory || account.external_id.empty() || known.contains(name))
       continue;
     log::PutUser op;
@@ -190,26 +190,26 @@ Result<> restrict_teams(ApplyContext& context, const AccessSnapshot& snapshot) {
   for (const AccessSnapshot::RoleGrant& grant : read_team_grants(context.db)) {
     if (snapshot.team_grants.contains(grant)) continue;
     log::ChangeTeamGrant op;
-    op.set_team(grant.user);
+    op.set_team(grant.grantee);
     op.set_role(grant.role);
     scope_to_proto(to_grant(grant).scope, *op.mutable_scope());
     op.set_revoke(true);
     TRYV(apply(context, op));
   }
   const std::set<AccessSnapshot::RoleGrant> grants = read_team_grants(context.db);
-  for (const AccessSnapshot::Member& member : read_team_members(context.db)) {
+  for (const AccessSnapshot::TeamMembership& member : read_team_members(context.db)) {
     if (snapshot.team_members.contains(member)) continue;
-    AccessSnapshot::Member other = member;
-    other.admin = !member.admin;
+    AccessSnapshot::TeamMembership other = member;
+    other.is_admin = !member.is_admin;
     const bool stays = snapshot.team_members.contains(other);
-    if (stays && !member.admin) continue;
+    if (stays && !member.is_admin) continue;
     log::ChangeTeamMember op;
     op.set_team(member.team);
     op.set_name(member.name);
     op.set_group(member.is_group);
     op.set_remove(!stays);
     for (const AccessSnapshot::RoleGrant& grant : grants) {
-      if (grant.user != member.team) continue;
+      if (grant.grantee != member.team) continue;
       log::ChangeTeamMember::CheckedGrant& checked = *op.add_checked_grants();
       checked.set_role(grant.role);
       scope_to_proto(to_grant(grant).scope, *checked.mutable_scope());
@@ -232,11 +232,11 @@ std::map<std::string, std::string> read_owners(Database& database) {
 // What has left its team does not return to it. The new team does not get it either: that could be an intruder's.
 Result<> restrict_owners(ApplyContext& context, const AccessSnapshot& snapshot) {
   const auto still_owns = [&](const std::string& team, const std::string& owned) {
-    const auto found = snapshot.owners.find(owned);
-    return found != snapshot.owners.end() && found->second == team;
+    const auto found = snapshot.owner_team_by_resource.find(owned);
+    return found != snapshot.owner_team_by_resource.end() && found->second == team;
   };
   for (const Application& application : load_applications(context.db)) {
-    if (!snapshot.owners.contains(application.name)) continue;  // a deleted one returns with its team
+    if (!snapshot.owner_team_by_resource.contains(application.name)) continue;  // a deleted one returns with its team
     log::PutApplication op;
     op.set_name(application.name);
     if (!application.team.empty() && !still_owns(application.team, application.name)) op.set_team("");
@@ -252,8 +252,8 @@ Result<> restrict_anonymous_read(ApplyContext& context, const AccessSnapshot& sn
   for (const Application& application : load_applications(context.db)) {
     log::PutApplication op;
     op.set_name(application.name);
-    for (const std::string& environment : application.anonymous_read) {
-      if (!snapshot.anonymous_read.contains(environment + "/" + application.name)) op.add_deny_anonymous_read(environment);
+    for (const std::string& environment : application.anonymous_read_environments) {
+      if (!snapshot.anonymous_read_scopes.contains(environment + "/" + application.name)) op.add_deny_anonymous_read(environment);
     }
     if (op.deny_anonymous_read_size() != 0) TRYV(apply(context, op));
   }
@@ -262,14 +262,14 @@ Result<> restrict_anonymous_read(ApplyContext& context, const AccessSnapshot& sn
 
 Result<> restrict_access_keys(ApplyContext& context, const AccessSnapshot& snapshot) {
   for (const auto& [id, key] : read_unrevoked_keys(context.db)) {
-    const auto found = snapshot.access_keys.find(id);
-    if (found == snapshot.access_keys.end()) {
+    const auto found = snapshot.access_keys_by_id.find(id);
+    if (found == snapshot.access_keys_by_id.end()) {
       log::RevokeAccessKey op;
       op.set_id(id);
       TRYV(apply(context, op));
     } else if (found->second != key) {
       // A rotation has encrypted it with another key, or one of its applications was deleted.
-      context.db.execute("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?", Blob{found->second.encrypted_text},
+      context.db.execute("UPDATE access_key SET sealed = ?, applications = ? WHERE id = ?", Blob{found->second.encrypted_key},
                      found->second.applications, id);
     }
   }
@@ -278,7 +278,7 @@ Result<> restrict_access_keys(ApplyContext& context, const AccessSnapshot& snaps
 
 Result<> restrict_subscriptions(ApplyContext& context, const AccessSnapshot& snapshot) {
   for (const auto& [name, hashes] : read_receiver_hashes(context.db)) {
-    if (snapshot.subscriptions.contains(hashes[0]) || snapshot.subscriptions.contains(hashes[1])) continue;
+    if (snapshot.subscription_hashes.contains(hashes[0]) || snapshot.subscription_hashes.contains(hashes[1])) continue;
     log::DeleteSubscription op;
     op.set_name(name);
     TRYV(apply(context, op));
@@ -303,28 +303,28 @@ Result<> replay_verdict(ApplyContext& context, const std::string& status, const 
 }  // namespace
 
 AccessSnapshot read_access_snapshot(Database& database, Revision backup_revision) {
-  AccessSnapshot snapshot{.users = read_accounts(database),
+  AccessSnapshot snapshot{.accounts_by_name = read_accounts(database),
                     .grants = read_role_grants(database),
-                    .access_keys = read_unrevoked_keys(database),
-                    .withdrawn_requests = read_request_numbers(database, "withdrawn"),
-                    .sent_back_requests = read_request_numbers(database, "sent_back"),
-                    .keyring = read_wrapped_keyring(database),
+                    .access_keys_by_id = read_unrevoked_keys(database),
+                    .withdrawn_request_numbers = read_request_numbers(database, "withdrawn"),
+                    .sent_back_request_numbers = read_request_numbers(database, "sent_back"),
+                    .wrapped_keyring = read_wrapped_keyring(database),
                     .team_members = read_team_members(database),
                     .team_grants = read_team_grants(database),
-                    .owners = read_owners(database)};
+                    .owner_team_by_resource = read_owners(database)};
   // Not by token_epoch: the restore of an older backup raises it, and that backup has older passwords.
-  for (Rows rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
-    snapshot.users.at(rows.get_string(0)).password_hash.clear();
+  for (RowCursor rows = database.query("SELECT name FROM user WHERE revision <= ?", backup_revision); rows.next();)
+    snapshot.accounts_by_name.at(rows.get_string(0)).password_hash.clear();
   for (const auto& [name, hashes] : read_receiver_hashes(database))
-    snapshot.subscriptions.insert(hashes.begin(), hashes.end());
+    snapshot.subscription_hashes.insert(hashes.begin(), hashes.end());
   for (const Application& application : load_applications(database)) {
-    for (const std::string& environment : application.anonymous_read)
-      snapshot.anonymous_read.insert(environment + "/" + application.name);
+    for (const std::string& environment : application.anonymous_read_environments)
+      snapshot.anonymous_read_scopes.insert(environment + "/" + application.name);
   }
   return snapshot;
 }
 
-Result<> restrict_access(ApplyContext& context, const AccessSnapshot& snapshot) {
+Result<> restrict_access_to_snapshot(ApplyContext& context, const AccessSnapshot& snapshot) {
   TRYV(restrict_users(context, snapshot));
   TRYV(add_disabled_external_users(context, snapshot));
   TRYV(restrict_teams(context, snapshot));
@@ -332,10 +332,10 @@ Result<> restrict_access(ApplyContext& context, const AccessSnapshot& snapshot) 
   TRYV(restrict_anonymous_read(context, snapshot));
   TRYV(restrict_access_keys(context, snapshot));
   TRYV(restrict_subscriptions(context, snapshot));
-  TRYV(replay_verdict(context, "open", snapshot.sent_back_requests, "send_back"));
-  TRYV(replay_verdict(context, "open", snapshot.withdrawn_requests, "withdraw"));
-  TRYV(replay_verdict(context, "sent_back", snapshot.withdrawn_requests, "withdraw"));
-  if (!snapshot.keyring.empty() && snapshot.keyring != read_wrapped_keyring(context.db)) put_keyring(context, snapshot.keyring);
+  TRYV(replay_verdict(context, "open", snapshot.sent_back_request_numbers, "send_back"));
+  TRYV(replay_verdict(context, "open", snapshot.withdrawn_request_numbers, "withdraw"));
+  TRYV(replay_verdict(context, "sent_back", snapshot.withdrawn_request_numbers, "withdraw"));
+  if (!snapshot.wrapped_keyring.empty() && snapshot.wrapped_keyring != read_wrapped_keyring(context.db)) put_keyring(context, snapshot.wrapped_keyring);
   return {};
 }
 

@@ -8,7 +8,7 @@
 
 #include "base/text/text.h"
 #include "store/state/apply/apply_context.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/apply/change_log.h"
 #include "store/state/apply/json_text.h"
 #include "store/state/tables/release_rows.h"
@@ -28,35 +28,35 @@ constexpr std::uint64_t kRestoreNumberGap = 1'000'000;
 // archive has them: their ids must not be reused.
 constexpr std::uint64_t kRestoreAuditIdGap = 1'000'000;
 // Rounded, so that it is the same on all nodes, although they may have applied a different number of entries.
-std::uint64_t compute_sequence_gap(Index applied_index, Index above) {
+std::uint64_t compute_sequence_gap(LogIndex applied_index, LogIndex above) {
   return above < applied_index ? kRestoreSequenceGap : ((above - applied_index) / kRestoreSequenceGap + 1) * kRestoreSequenceGap;
 }
 
 // The changes for clients that have seen nothing newer than the state.
-ChangesSinceBackup make_empty_changes(Database& database, const ApplyCursor& cursor) {
+ChangesSinceBackup make_empty_changes(Database& database, const ApplyState& cursor) {
   return {.cluster_id = cursor.position.cluster_id,
           .backup_revision = cursor.position.revision,
           .applied_index = cursor.position.applied_index,
           .revision = cursor.position.revision,
           .last_release_id = cursor.last_release_id,
           .last_audit_id = cursor.last_audit_id,
-          .last_change_request =
-              std::max(database.query_uint("SELECT max(number) FROM change_request"), cursor.floors.change_request),
-          .release_number_floor = cursor.floors.release_number};
+          .last_change_request_number =
+              std::max(database.query_uint("SELECT max(number) FROM change_request"), cursor.sequence_floors.change_request_number),
+          .release_number_floor = cursor.sequence_floors.release_number};
 }
 
 // Assumes that clients have seen newer data of all configs, also of those that the state does not have.
-ChangesSinceBackup assume_all_changed(Database& database, const ApplyCursor& cursor, Timestamp backup_time, std::uint64_t gap) {
+ChangesSinceBackup assume_all_changed(Database& database, const ApplyState& cursor, Timestamp backup_time, std::uint64_t gap) {
   const std::uint64_t skipped = gap / kRestoreSequenceGap * kRestoreNumberGap;
   ChangesSinceBackup changes = make_empty_changes(database, cursor);
   changes.compared_at = backup_time;
   changes.revision += gap;
   changes.last_release_id += gap;
   changes.last_audit_id += gap;
-  changes.last_change_request += skipped;
+  changes.last_change_request_number += skipped;
   changes.release_number_floor = std::max(changes.release_number_floor, database.query_uint("SELECT max(version) FROM config")) + skipped;
-  for (Rows rows = database.query("SELECT key, version FROM config WHERE deleted = 0 ORDER BY key"); rows.next();)
-    changes.configs.push_back({.address = rows.get_string(0), .release_number = rows.get_uint(1)});
+  for (RowCursor rows = database.query("SELECT key, version FROM config WHERE deleted = 0 ORDER BY key"); rows.next();)
+    changes.config_changes.push_back({.address = rows.get_string(0), .release_number = rows.get_uint(1)});
   return changes;
 }
 
@@ -65,31 +65,31 @@ void add_known_changes(ChangesSinceBackup& assumed, const ChangesSinceBackup& kn
   assumed.cluster_id = known.cluster_id;
   assumed.backup_revision = known.backup_revision;
   assumed.compared_at = known.compared_at;
-  assumed.last_change_request = std::max(assumed.last_change_request, known.last_change_request);
+  assumed.last_change_request_number = std::max(assumed.last_change_request_number, known.last_change_request_number);
   assumed.release_number_floor = std::max(assumed.release_number_floor, known.release_number_floor);
-  assumed.access = known.access;
+  assumed.access_snapshot = known.access_snapshot;
   assumed.purge_watermark = known.purge_watermark;
-  std::map<std::string, ChangesSinceBackup::Config> configs;
-  for (const ChangesSinceBackup::Config& entry : assumed.configs)
+  std::map<std::string, ChangesSinceBackup::ConfigChange> configs;
+  for (const ChangesSinceBackup::ConfigChange& entry : assumed.config_changes)
     configs[entry.address] = entry;
-  for (const ChangesSinceBackup::Config& entry : known.configs)
+  for (const ChangesSinceBackup::ConfigChange& entry : known.config_changes)
     configs[entry.address] = entry;
-  assumed.configs.clear();
+  assumed.config_changes.clear();
   for (const auto& [name, entry] : configs)
-    assumed.configs.push_back(entry);
+    assumed.config_changes.push_back(entry);
 }
 
-void raise_number_floors(Database& database, ApplyCursor& cursor, const ChangesSinceBackup& changes) {
-  SequenceFloors& floors = cursor.floors;
+void raise_number_floors(Database& database, ApplyState& cursor, const ChangesSinceBackup& changes) {
+  SequenceFloors& floors = cursor.sequence_floors;
   floors.release_number = std::max(floors.release_number, changes.release_number_floor);
-  floors.change_request = std::max(floors.change_request, changes.last_change_request);
+  floors.change_request_number = std::max(floors.change_request_number, changes.last_change_request_number);
   floors.release_id = std::max(floors.release_id, changes.last_release_id);
   database.execute("UPDATE number_floor SET version = ?, change_request = ?, release = ?", floors.release_number,
-               floors.change_request, floors.release_id);
+               floors.change_request_number, floors.release_id);
 }
 
 Release load_latest_live_release(ApplyContext& context, const std::string& address, std::uint64_t config) {
-  Rows rows = select_releases<
+  RowCursor rows = select_releases<
       " FROM release WHERE release.config = ? AND release.deleted = 0 ORDER BY release.version DESC LIMIT 1">(
       context.db, config);
   if (!rows.next()) throw SQLite::Exception("there is no release of " + address, SQLITE_CORRUPT);
@@ -99,28 +99,28 @@ Release load_latest_live_release(ApplyContext& context, const std::string& addre
 // Publishes the config of the state again for clients that have seen it as `seen`. A config that does not exist in the
 // state becomes a tombstone, also when clients have seen its deletion, because the ids of rows that were seen must not
 // be reused.
-void restore_config(ApplyContext& context, const ChangesSinceBackup::Config& seen, const std::string& comment) {
+void restore_config(ApplyContext& context, const ChangesSinceBackup::ConfigChange& seen, const std::string& comment) {
   auto current = find_latest_release(context, seen.address);
   if (current) current->number = std::max(current->number, seen.release_number);
   Release release;
-  if (is_live(current)) {
+  if (is_published(current)) {
     release = load_latest_live_release(context, seen.address, current->config_id);
   } else {
     release.address_text = seen.address;
-    release.address = ConfigAddress::from_parts(split_address(seen.address));
+    release.address = ConfigAddress::from_parts(split_config_address(seen.address));
     release.deleted = true;
   }
   release.comment = comment;
   release.rolled_back_from.reset();
   release.draft_author.clear();
-  release.warnings.clear();
+  release.warnings_json.clear();
   const bool is_absent = !current;
   add_release(context, current, std::move(release));
   if (is_absent) {  // the tombstone of a config that did not exist yet gets the version that clients have seen
-    context.db.execute("UPDATE release SET version = ? WHERE id = ?", seen.release_number, context.cursor.last_release_id);
+    context.db.execute("UPDATE release SET version = ? WHERE id = ?", seen.release_number, context.apply_state.last_release_id);
     context.db.execute("UPDATE config SET version = ? WHERE key = ?", seen.release_number, seen.address);
   }
-  context.cursor.changes.events.clear();  // events are not needed without watchers, and they contain all contents
+  context.apply_state.pending_changes.events.clear();  // events are not needed without watchers, and they contain all contents
   context.outcome.clear_published();
 }
 
@@ -133,7 +133,7 @@ void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, c
       "WHERE c.deleted = 0 AND d.base_version = c.version;"
       "CREATE TEMP TABLE current_gray AS SELECT g.key, g.name FROM gray_release g JOIN config c ON c.key = g.key "
       "WHERE c.deleted = 0 AND g.base_version = c.version");
-  for (const ChangesSinceBackup::Config& seen : changes.configs)
+  for (const ChangesSinceBackup::ConfigChange& seen : changes.config_changes)
     restore_config(context, seen, comment);
   context.db.execute_script(
       "UPDATE draft SET base_version = (SELECT c.version FROM config c WHERE c.key = draft.key) "
@@ -145,15 +145,15 @@ void restore_configs(ApplyContext& context, const ChangesSinceBackup& changes, c
 }
 
 void pause_gray_steps(ApplyContext& context) {
-  for (const std::string& address : context.cursor.gray_addresses) {
+  for (const std::string& address : context.apply_state.gray_addresses) {
     for (GrayRelease& entry : find_gray_releases(context.db, address)) {
       if (entry.due_at == Timestamp{} || entry.paused) continue;
-      const std::string before = state::describe(entry);
+      const std::string before = state::to_audit_json(entry);
       entry.paused = true;
       entry.problem = "restored from a backup: --resume lets it go on";
       context.db.execute("UPDATE gray_release SET held = 1, problem = ? WHERE key = ? AND name = ?", entry.problem, address,
                      entry.name);
-      context.audit_change(AuditAction::gray_change, address, before, state::describe(entry));
+      context.audit_change(AuditAction::gray_change, address, before, state::to_audit_json(entry));
     }
   }
 }
@@ -162,43 +162,43 @@ void pause_gray_steps(ApplyContext& context) {
 // a message. Records for single configs could displace all others.
 void audit_restored_configs(ApplyContext& context, const ChangesSinceBackup& changes, const std::string& backup) {
   std::map<std::string, std::uint64_t> configs;
-  for (const ChangesSinceBackup::Config& entry : changes.configs) {
-    const AddressParts parts = split_address(entry.address);
+  for (const ChangesSinceBackup::ConfigChange& entry : changes.config_changes) {
+    const ConfigAddressParts parts = split_config_address(entry.address);
     ++configs[fmt::format("{}/{}", parts.environment, parts.application)];
   }
   for (const auto& [scope, count] : configs)
     context.audit_change(AuditAction::config_restore, scope, "", to_json_string({{"backup", backup}, {"configs", count}}));
 }
 
-Result<> restore(Database& database, ApplyCursor& cursor, const RestoreOptions& options, const ChangesSinceBackup& changes) {
+Result<> restore(Database& database, ApplyState& cursor, const RestoreOptions& options, const ChangesSinceBackup& changes) {
   log::Command command;
   command.set_actor("restore");  // not a user of the cluster, and equal on all nodes
   command.set_time_ms(to_unix_ms(changes.compared_at));
-  const Options state_options;
+  const StateOptions state_options;
   ApplyContext context(database, cursor, state_options, command);
   cursor.position.revision = changes.revision;
   cursor.last_release_id = changes.last_release_id;
   cursor.last_audit_id = changes.last_audit_id + kRestoreAuditIdGap;
   raise_number_floors(database, cursor, changes);
   advance_purge_watermark(database, changes.purge_watermark);  // the archive still has their releases
-  if (options.later_changes != RestoreOptions::LaterChanges::unknown) TRYV(restrict_access(context, changes.access));
-  context.set_action(AuditAction::cluster_restore, options.backup_name);
+  if (options.later_changes != RestoreOptions::LaterChanges::unknown) TRYV(restrict_access_to_snapshot(context, changes.access_snapshot));
+  context.set_audit_action(AuditAction::cluster_restore, options.backup_name);
   const std::string comment = "restored: " + options.backup_name;
   restore_configs(context, changes, comment);
-  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.revision(), changes.backup_revision, to_unix_ms(options.backup_time));
+  database.execute("REPLACE INTO restore VALUES (?, ?, ?)", context.ensure_revision(), changes.backup_revision, to_unix_ms(options.backup_time));
   renotify_gray_releases(context);
-  database.execute("UPDATE user SET token_epoch = ?", context.revision());
+  database.execute("UPDATE user SET token_epoch = ?", context.ensure_revision());
   // One of them may be the reason for the restore.
   cancel_scheduled_publishes(context, "restored from the backup " + options.backup_name);
   pause_gray_steps(context);
   audit_restored_configs(context, changes, options.backup_name);
-  context.audit_change("", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.configs.size()}}));
+  context.audit_change("", to_json_string({{"from_revision", changes.backup_revision}, {"configs", changes.config_changes.size()}}));
   write_change_log(context);
   return {};
 }
 
 Result<> check_changes_complete(const ChangesSinceBackup& changes, const RestoreOptions& options) {
-  const Position& replaced = options.replaced_position;
+  const AppliedPosition& replaced = options.replaced_position;
   if (options.later_changes == RestoreOptions::LaterChanges::unknown || replaced.cluster_id != changes.cluster_id ||
       replaced.revision <= changes.revision)
     return {};
@@ -211,76 +211,76 @@ Result<> check_changes_complete(const ChangesSinceBackup& changes, const Restore
 }  // namespace
 
 std::size_t ChangesSinceBackup::changed_config_count() const {
-  return static_cast<std::size_t>(std::ranges::count(configs, false, &Config::gray_only));
+  return static_cast<std::size_t>(std::ranges::count(config_changes, false, &ConfigChange::gray_only));
 }
 
-Result<ChangesSinceBackup> compute_changes_since_backup(const Path& file, const Position& backup_position, Timestamp now) {
-  return catch_sqlite_errors(file, [&]() -> Result<ChangesSinceBackup> {
-    const auto database = open_reader(file);
+Result<ChangesSinceBackup> compute_changes_since_backup(const Path& state_file, const AppliedPosition& backup_position, Timestamp now) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<ChangesSinceBackup> {
+    const auto database = open_read_connection(state_file);
     database->execute_script("BEGIN");  // reads one state; ended by closing the connection
-    const Position position = read_position(*database);
+    const AppliedPosition position = read_position(*database);
     if (position.cluster_id != backup_position.cluster_id) {
       return fail(errors::ComparedStateOfOtherCluster{
-          .file = file.string(), .cluster = position.cluster_id, .expected = backup_position.cluster_id});
+          .file = state_file.string(), .cluster = position.cluster_id, .expected = backup_position.cluster_id});
     }
     if (position.revision < backup_position.revision) {
       return fail(errors::ComparedStateOlder{
-          .file = file.string(), .revision = position.revision, .expected = backup_position.revision});
+          .file = state_file.string(), .revision = position.revision, .expected = backup_position.revision});
     }
-    const ApplyCursor cursor = read_cursor(*database);
+    const ApplyState cursor = read_apply_state(*database);
     ChangesSinceBackup changes = make_empty_changes(*database, cursor);
-    changes.access = read_access_snapshot(*database, backup_position.revision);
+    changes.access_snapshot = read_access_snapshot(*database, backup_position.revision);
     changes.backup_revision = backup_position.revision;
     changes.compared_at = now;
     if (const PurgeWatermark latest = read_purge_watermark(*database); latest.revision > backup_position.revision)
       changes.purge_watermark = latest;
-    for (Rows rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
+    for (RowCursor rows = database->query("SELECT c.key, c.version, c.deleted, r.author, r.time, r.revision FROM config c "
                                      "JOIN release r ON r.id = c.release WHERE r.revision > ?1 OR c.key IN "
                                      "(SELECT key FROM gray_history WHERE revision > ?1) ORDER BY c.key",
                                      backup_position.revision);
          rows.next();) {
-      changes.configs.push_back({.address = rows.get_string(0),
+      changes.config_changes.push_back({.address = rows.get_string(0),
                                .release_number = rows.get_uint(1),
                                .deleted = rows.get_bool(2),
                                .author = rows.get_string(3),
-                               .time = rows.get_time(4),
+                               .time = rows.get_timestamp(4),
                                .gray_only = rows.get_uint(5) <= backup_position.revision});
     }
-    for (Rows rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
+    for (RowCursor rows = database->query("SELECT action, target, actor, time FROM audit WHERE revision > ? "
                                      "AND action NOT LIKE 'config.%' ORDER BY id",
                                      backup_position.revision);
          rows.next();) {
-      changes.other_changes.push_back(
-          {.action = rows.get_string(0), .target = rows.get_string(1), .actor = rows.get_string(2), .time = rows.get_time(3)});
+      changes.non_config_changes.push_back(
+          {.action = rows.get_string(0), .target = rows.get_string(1), .actor = rows.get_string(2), .time = rows.get_timestamp(3)});
     }
     return changes;
   });
 }
 
-Result<Position> restore_state(const Path& file, const RestoreOptions& options) {
+Result<AppliedPosition> restore_state(const Path& state_file, const RestoreOptions& options) {
   using LaterChanges = RestoreOptions::LaterChanges;
-  return catch_sqlite_errors(file, [&]() -> Result<Position> {
-    Database database(file, Database::OpenMode::write);
-    TRYV(migrate(database, file));
-    ApplyCursor cursor = read_cursor(database);
-    const LaterChanges seen = options.later_changes == LaterChanges::known && options.changes.purge_watermark.revision != 0 ? LaterChanges::partially_known : options.later_changes;
+  return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> {
+    Database database(state_file, Database::OpenMode::write);
+    TRYV(migrate_schema(database, state_file));
+    ApplyState cursor = read_apply_state(database);
+    const LaterChanges seen = options.later_changes == LaterChanges::known && options.known_changes.purge_watermark.revision != 0 ? LaterChanges::partially_known : options.later_changes;
     ChangesSinceBackup changes =
-        seen == LaterChanges::known ? options.changes
+        seen == LaterChanges::known ? options.known_changes
         : seen == LaterChanges::none
             ? make_empty_changes(database, cursor)
             : assume_all_changed(database, cursor, options.backup_time, compute_sequence_gap(cursor.position.applied_index, options.replaced_position.applied_index));
-    if (seen == LaterChanges::partially_known) add_known_changes(changes, options.changes);
+    if (seen == LaterChanges::partially_known) add_known_changes(changes, options.known_changes);
     if (changes.cluster_id != cursor.position.cluster_id || changes.backup_revision != cursor.position.revision) {
       return fail(errors::ComparisonOfOtherBackup{.revision = changes.backup_revision,
                                                   .cluster = changes.cluster_id,
                                                   .backup_revision = cursor.position.revision,
                                                   .backup_cluster = cursor.position.cluster_id});
     }
-    TRYV(check_changes_complete(options.later_changes == LaterChanges::known ? options.changes : changes, options));
+    TRYV(check_changes_complete(options.later_changes == LaterChanges::known ? options.known_changes : changes, options));
     database.execute_script("BEGIN IMMEDIATE");
     if (options.later_changes != LaterChanges::none) TRYV(restore(database, cursor, options, changes));
     cursor.position.applied_index = changes.applied_index + compute_sequence_gap(changes.applied_index, options.replaced_position.applied_index);
-    cursor.position.applied_crc = 0;
+    cursor.position.last_command_crc = 0;
     start_timeline(database, options.backup_time);
     write_position(database, cursor.position);
     database.execute_script("COMMIT");

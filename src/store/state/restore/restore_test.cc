@@ -26,39 +26,39 @@ class RestoreTest : public StateTest {
   // A copy of the current state.
   Path copy(const std::string& name) {
     const Path to = directory.path() / name;
-    EXPECT_TRUE(state->begin_snapshot().value()->write(to));
+    EXPECT_TRUE(state->begin_snapshot().value()->write_to(to));
     return to;
   }
   ChangesSinceBackup since(Revision from) {
-    Position earlier = state->position();
+    AppliedPosition earlier = state->position();
     earlier.revision = from;
     return compute_changes_since_backup(file, earlier, wall_at(5000)).value();
   }
   static Timestamp wall_at(std::int64_t seconds) { return Timestamp(std::chrono::milliseconds(kStartTimeMs + 1000 * seconds)); }
   // Replaces the state of the test by `backup`.
-  Position restore(const Path& backup, const RestoreOptions& restore_options) {
+  AppliedPosition restore(const Path& backup, const RestoreOptions& restore_options) {
     auto restored = restore_state(backup, restore_options);
     EXPECT_TRUE(restored) << (restored ? "" : restored.error().message);
     state.reset();
     std::filesystem::remove(file);
     std::filesystem::rename(backup, file);
     reopen();
-    return restored ? *restored : Position{};
+    return restored ? *restored : AppliedPosition{};
   }
   void create_key(const std::string& id) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_create_access_key()->set_id(id);
     command.mutable_create_access_key()->add_applications("shop");
     command.mutable_create_access_key()->set_encrypted_text("with the old key");
     run_ok(command);
   }
   void delete_user(const std::string& name) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_delete_user()->set_name(name);
     run_ok(command);
   }
   void open_request(const std::string& config) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::ChangeItem& item = *command.mutable_put_change_request()->add_items();
     set_address(*item.mutable_address(), config);
     item.set_format("yaml");
@@ -76,7 +76,7 @@ class RestoreTest : public StateTest {
     return all;
   }
   std::string content(const std::string& address) const {
-    const ReleasePtr found = release(address);
+    const ReleasePtr found = find_release(address);
     return found == nullptr ? "(never was)" : found->deleted ? "(deleted)" : found->content.unchecked_bytes();
   }
 };
@@ -85,7 +85,7 @@ TEST_F(RestoreTest, KeepsTheRevisionOfUnchangedConfigs) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   const StateSummary before = summarize_state(file).value();
   const Path backup = copy("backup.db");
-  const Position position = restore(backup, {.later_changes = LaterChanges::none});
+  const AppliedPosition position = restore(backup, {.later_changes = LaterChanges::none});
   EXPECT_EQ(summarize_state(file).value(), before);
   EXPECT_EQ(position.revision, before.position.revision);
   EXPECT_GT(position.applied_index, before.position.applied_index) << "it begins another log";
@@ -100,34 +100,34 @@ TEST_F(RestoreTest, PublishesChangedConfigsWithNewerRevisions) {
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/changed.yaml", "a: 2"));
   run_ok(commands.publish("dev/shop/default/changed.yaml", "a: 3"));
-  run_ok(commands.remove("dev/shop/default/deleted.yaml"));
+  run_ok(commands.delete_config("dev/shop/default/deleted.yaml"));
   run_ok(commands.publish("dev/new/default/new.yaml", "d: 1"));
   const Revision seen = revision();
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "last night's"});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
 
   EXPECT_GT(revision(), seen);
   EXPECT_EQ(content("dev/shop/default/changed.yaml"), "a: 1");
   EXPECT_EQ(content("dev/shop/default/same.yaml"), "b: 1");
   EXPECT_EQ(content("dev/shop/default/deleted.yaml"), "c: 1");
   EXPECT_EQ(content("dev/new/default/new.yaml"), "(deleted)") << "watchers that have it are notified of the deletion";
-  EXPECT_EQ(release("dev/shop/default/same.yaml")->revision, same) << "watchers of unchanged configs are not notified";
+  EXPECT_EQ(find_release("dev/shop/default/same.yaml")->revision, same) << "watchers of unchanged configs are not notified";
   for (const char* address : {"dev/shop/default/changed.yaml", "dev/shop/default/deleted.yaml", "dev/new/default/new.yaml"})
-    EXPECT_GT(release(address)->revision, seen) << address;
-  EXPECT_EQ(release("dev/shop/default/changed.yaml")->number, 4u) << "3 was given out, for another content";
-  EXPECT_THAT(release("dev/shop/default/changed.yaml")->comment, HasSubstr("last night's"));
+    EXPECT_GT(find_release(address)->revision, seen) << address;
+  EXPECT_EQ(find_release("dev/shop/default/changed.yaml")->number, 4u) << "3 was given out, for another content";
+  EXPECT_THAT(find_release("dev/shop/default/changed.yaml")->comment, HasSubstr("last night's"));
 }
 
 TEST_F(RestoreTest, ReportsConfigsPublishedOrDeletedSinceTheBackup) {
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
-  run_ok(commands.remove("dev/shop/default/a.yaml"));
+  run_ok(commands.delete_config("dev/shop/default/a.yaml"));
   const ChangesSinceBackup newer = since(at_backup);
-  restore(backup, {.later_changes = LaterChanges::known, .changes = newer});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer});
   EXPECT_EQ(content("dev/shop/default/a.yaml"), "(deleted)");
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 1"));
-  EXPECT_EQ(summarize_state(file).value().releases, 2u);
+  EXPECT_EQ(summarize_state(file).value().release_count, 2u);
   EXPECT_GT(compute_changes_since_backup(file, {.revision = 0, .cluster_id = newer.cluster_id}, {}).value().last_release_id,
             newer.last_release_id)
       << "no number of a release is given out twice: the archive goes by them";
@@ -140,8 +140,8 @@ TEST_F(RestoreTest, PublishesAllConfigsWithMuchHigherRevisionsIfNothingIsKnown) 
   const Revision at_backup = revision();
   restore(backup, {.later_changes = LaterChanges::unknown});
   EXPECT_GT(revision(), at_backup + 999'999'999);
-  EXPECT_EQ(release("dev/shop/default/a.yaml")->revision, revision());
-  EXPECT_EQ(release("dev/shop/default/b.yaml")->revision, revision());
+  EXPECT_EQ(find_release("dev/shop/default/a.yaml")->revision, revision());
+  EXPECT_EQ(find_release("dev/shop/default/b.yaml")->revision, revision());
   EXPECT_EQ(content("dev/shop/default/a.yaml"), "a: 1");
 }
 
@@ -151,8 +151,8 @@ TEST_F(RestoreTest, UsesHigherRevisionsWhenRepeated) {
   const Path second = copy("second.db");
   restore(first, {.later_changes = LaterChanges::unknown});
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const Position seen = state->position();
-  const Position again = restore(second, {.later_changes = LaterChanges::unknown, .replaced_position = seen});
+  const AppliedPosition seen = state->position();
+  const AppliedPosition again = restore(second, {.later_changes = LaterChanges::unknown, .replaced_position = seen});
   EXPECT_GT(again.revision, seen.revision);
   EXPECT_GT(again.applied_index, seen.applied_index) << "a node that has the first one's log must not take the two for one";
 }
@@ -165,16 +165,16 @@ TEST_F(RestoreTest, IsRefusedIfClientsMayHaveSeenChangesThatAreNotGiven) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   const ChangesSinceBackup outdated = since(at_backup);
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
-  const Position replaced = state->position();
+  const AppliedPosition replaced = state->position();
 
-  const auto refused = restore_state(backup, {.later_changes = LaterChanges::known, .changes = outdated, .replaced_position = replaced});
+  const auto refused = restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = outdated, .replaced_position = replaced});
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::conflict);
   EXPECT_THAT(refused.error(), HasReason("node_changed_since_comparison"));
   const auto moved = restore_state(backup, {.later_changes = LaterChanges::none, .replaced_position = replaced});
   ASSERT_FALSE(moved);
   EXPECT_THAT(moved.error(), HasReason("node_newer_than_backup"));
-  EXPECT_TRUE(restore_state(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .replaced_position = replaced}));
+  EXPECT_TRUE(restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = replaced}));
 }
 
 // One node was restored with an outdated comparison. Another node refused it, and all were restored again.
@@ -185,13 +185,13 @@ TEST_F(RestoreTest, CanBeRepeatedWithANewerComparison) {
   const Path other = copy("other.db");
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const RestoreOptions outdated{.later_changes = LaterChanges::known, .changes = since(at_backup), .replaced_position = state->position()};
+  const RestoreOptions outdated{.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 3"));
-  RestoreOptions latest{.later_changes = LaterChanges::known, .changes = since(at_backup), .replaced_position = state->position()};
+  RestoreOptions latest{.later_changes = LaterChanges::known, .known_changes = since(at_backup), .replaced_position = state->position()};
 
-  const Position other_position = restore_state(other, latest).value();
+  const AppliedPosition other_position = restore_state(other, latest).value();
   latest.replaced_position = restore_state(first, outdated).value();
-  const Position again = restore_state(second, latest).value();
+  const AppliedPosition again = restore_state(second, latest).value();
   EXPECT_EQ(again.revision, other_position.revision);
   EXPECT_EQ(again.applied_index, other_position.applied_index);
 }
@@ -204,10 +204,10 @@ TEST_F(RestoreTest, RecordsTheApplicationsWhoseConfigsItChanges) {
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
   run_ok(commands.publish("dev/shop/default/b.yaml", "b: 2"));
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "last night's"});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "last night's"});
   AuditFilter filter;
   filter.action = "config.restore";
-  EXPECT_THAT(audit(filter), ElementsAre(Field(&AuditRecord::target, "dev/shop")));
+  EXPECT_THAT(audit_records(filter), ElementsAre(Field(&AuditRecord::target, "dev/shop")));
 }
 
 // The archive has the records of refused requests that came after the comparison.
@@ -215,10 +215,10 @@ TEST_F(RestoreTest, DoesNotReuseIdsOfLaterAuditRecords) {
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   const Path backup = copy("backup.db");
   const ChangesSinceBackup newer = since(revision());
-  EXPECT_NE(run(commands.remove("dev/shop/default/none.yaml")).code(), 0);
+  EXPECT_NE(run(commands.delete_config("dev/shop/default/none.yaml")).code(), 0);
   const std::uint64_t refused = newer.last_audit_id + 1;
-  restore(backup, {.later_changes = LaterChanges::known, .changes = newer, .replaced_position = state->position()});
-  EXPECT_GT(audit().front().id, refused + 1);
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer, .replaced_position = state->position()});
+  EXPECT_GT(audit_records().front().id, refused + 1);
 }
 
 TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
@@ -226,11 +226,11 @@ TEST_F(RestoreTest, EndsSessionsAndIsRecordedInTheAuditLog) {
   const Revision at_backup = revision();
   run_ok(commands.put_user("li"));
   const ChangesSinceBackup newer = since(at_backup);
-  EXPECT_THAT(newer.other_changes, ElementsAre(Field(&ChangesSinceBackup::OtherChange::action, HasSubstr("user"))));
-  restore(backup, {.later_changes = LaterChanges::known, .changes = newer, .backup_name = "last night's"});
+  EXPECT_THAT(newer.non_config_changes, ElementsAre(Field(&ChangesSinceBackup::NonConfigChange::action, HasSubstr("user"))));
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = newer, .backup_name = "last night's"});
   for (const User& user : state->read_identity().value().users)
     EXPECT_EQ(user.token_epoch, revision()) << user.name;
-  const AuditRecord latest = audit().front();
+  const AuditRecord latest = audit_records().front();
   EXPECT_EQ(latest.action, "cluster.restore");
   EXPECT_EQ(latest.target, "last night's");
   EXPECT_GT(latest.id, newer.last_audit_id);
@@ -255,7 +255,7 @@ TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
   run_ok(commands.grant("same", "admin"));
   run_ok(commands.put_user("intruder"));
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   EXPECT_THAT(enabled_users(),
               ElementsAre("admin, $argon2id$of-admin, 1", "demoted, old, 0", "renewed, new, 1", "same, old, 1"));
@@ -263,7 +263,7 @@ TEST_F(RestoreTest, DoesNotBringBackUsersRolesOrPasswords) {
 
 TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
   const auto change_member = [&](const std::string& name, bool group, bool admin, bool remove) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::ChangeTeamMember& op = *command.mutable_change_team_member();
     op.set_team("sales");
     op.set_name(name);
@@ -274,7 +274,7 @@ TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
     run_ok(command);
   };
   const auto change_role = [&](const std::string& role, bool revoke) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_change_team_grant()->set_team("sales");
     command.mutable_change_team_grant()->set_role(role);
     command.mutable_change_team_grant()->set_revoke(revoke);
@@ -303,7 +303,7 @@ TEST_F(RestoreTest, DoesNotBringBackMembersGroupsOrRolesOfTeams) {
   change_member("leads", true, false, true);
   set_groups({"new", "staff"});
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   const IdentityData identity = state->read_identity().value();
   const Team& sales = identity.teams.at(0);
@@ -317,14 +317,14 @@ TEST_F(RestoreTest, KeepsAPersonOutWhoCameAndWasDisabledAfterTheBackup) {
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
   for (const bool disabled : {false, true}) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_user()->set_name(disabled ? "intruder" : "newcomer");
     command.mutable_put_user()->set_account(disabled ? "account-1" : "account-2");
     command.mutable_put_user()->set_disabled(disabled);
     run_ok(command);
   }
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   const std::vector<User> users = state->read_identity().value().users;
   ASSERT_THAT(users, ElementsAre(Field(&User::name, "admin"), Field(&User::external_account, "account-1")));
@@ -333,7 +333,7 @@ TEST_F(RestoreTest, KeepsAPersonOutWhoCameAndWasDisabledAfterTheBackup) {
 
 TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
   const auto give = [&](const std::string& application, const std::string& team) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_application()->set_name(application);
     command.mutable_put_application()->set_team(team);
     log::PutApplication::ConfigTeam& owned = *command.mutable_put_application()->add_config_teams();
@@ -349,7 +349,7 @@ TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
   const Revision at_backup = revision();
   give("moved", "travel");
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   const IdentityData identity = state->read_identity().value();
   for (const Application& entry : identity.applications) {
@@ -360,7 +360,7 @@ TEST_F(RestoreTest, DoesNotGiveAnApplicationOrASharedConfigBackToItsTeam) {
 
 TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
   const auto set_open = [&](const std::string& application, bool open) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     log::PutApplication& op = *command.mutable_put_application();
     op.set_name(application);
     *(open ? op.add_allow_anonymous_read() : op.add_deny_anonymous_read()) = "dev";
@@ -372,11 +372,11 @@ TEST_F(RestoreTest, DoesNotOpenAnApplicationAgainThatWasClosed) {
   const Revision at_backup = revision();
   set_open("closed", false);
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   const IdentityData identity = state->read_identity().value();
   for (const Application& entry : identity.applications)
-    EXPECT_EQ(entry.anonymous_read.size(), entry.name == "kept" ? 1u : 0u) << entry.name;
+    EXPECT_EQ(entry.anonymous_read_environments.size(), entry.name == "kept" ? 1u : 0u) << entry.name;
 }
 
 TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
@@ -386,7 +386,7 @@ TEST_F(RestoreTest, TakesNoPasswordFromAnOlderBackupThatWasRestoredBefore) {
   const Path newer = copy("newer.db");
   const Revision at_newer = revision();
   restore(older, {.later_changes = LaterChanges::unknown});
-  restore(newer, {.later_changes = LaterChanges::known, .changes = since(at_newer)});
+  restore(newer, {.later_changes = LaterChanges::known, .known_changes = since(at_newer)});
   EXPECT_THAT(enabled_users(), ElementsAre("admin, $argon2id$of-admin, 1", "li, new, 0"));
 }
 
@@ -396,26 +396,26 @@ TEST_F(RestoreTest, KeepsTheNewAdministratorIfNoOtherIsLeft) {
   run_ok(commands.put_user("li", "of li"));
   run_ok(commands.grant("li", "admin"));
   delete_user("admin");
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
   EXPECT_THAT(enabled_users(), ElementsAre("li, of li, 1"));
 }
 
 TEST_F(RestoreTest, DoesNotGiveADeletedApplicationBackToAKey) {
-  log::Command key = commands.make();
+  log::Command key = commands.make_command();
   key.mutable_create_access_key()->set_id("ck_1");
   key.mutable_create_access_key()->add_applications("ledger");
   key.mutable_create_access_key()->add_applications("old");
   run_ok(key);
-  log::Command create = commands.make();
+  log::Command create = commands.make_command();
   create.mutable_put_application()->set_name("old");
   run_ok(create);
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  log::Command remove = commands.make();
+  log::Command remove = commands.make_command();
   remove.mutable_delete_application()->set_name("old");
   run_ok(remove);
 
-  restore(backup, {.later_changes = LaterChanges::partially_known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::partially_known, .known_changes = since(at_backup)});
 
   EXPECT_THAT(state->read_identity().value().access_keys.at(0).applications, ElementsAre("ledger"));
 }
@@ -425,13 +425,13 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
   create_key("ck_used");
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  log::Command revoke = commands.make();
+  log::Command revoke = commands.make_command();
   revoke.mutable_revoke_access_key()->set_id("ck_leaked");
   run_ok(revoke);
-  log::Command rotate = commands.make();
+  log::Command rotate = commands.make_command();
   rotate.mutable_put_keyring()->set_wrapped_keyring("newer keys");
   run_ok(rotate);
-  log::Command reencrypt = commands.make();
+  log::Command reencrypt = commands.make_command();
   log::Reencrypt::Item& again = *reencrypt.mutable_reencrypt()->add_items();
   again.set_kind(std::to_underlying(EncryptedItem::Kind::access_key));
   again.set_address("ck_used");
@@ -440,27 +440,27 @@ TEST_F(RestoreTest, KeepsKeysRevokedAndTakesTheNewerKeyring) {
   again.set_content("with the new key");
   run_ok(reencrypt);
 
-  restore(backup, {.later_changes = LaterChanges::partially_known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::partially_known, .known_changes = since(at_backup)});
 
   const std::vector<AccessKey> keys = state->read_identity().value().access_keys;
   ASSERT_EQ(keys.size(), 2u);
   EXPECT_TRUE(keys[0].revoked);
   EXPECT_FALSE(keys[1].revoked);
   EXPECT_EQ(keys[1].token, "with the new key");
-  EXPECT_EQ(state->read_keyring().value(), "newer keys");
+  EXPECT_EQ(state->read_wrapped_keyring().value(), "newer keys");
 }
 
 TEST_F(RestoreTest, NeitherReopensWithdrawnChangeRequestsNorReusesTheirNumbers) {
   open_request(kAddress);
   const Path backup = copy("backup.db");
   const Revision at_backup = revision();
-  log::Command withdraw = commands.make();
+  log::Command withdraw = commands.make_command();
   withdraw.mutable_review_change_request()->set_number(1);
   withdraw.mutable_review_change_request()->set_verdict("withdraw");
   run_ok(withdraw);
   open_request(kAddress);
 
-  restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup)});
+  restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup)});
 
   open_request(kOtherAddress);
   EXPECT_EQ(queries.get_change_request(1).value().status, "withdrawn");
@@ -472,23 +472,23 @@ TEST_F(RestoreTest, SkipsVersionsAndChangeRequestsIfNothingIsKnown) {
   run_ok(commands.publish(kAddress, "a: 1"));
   run_ok(commands.publish(kAddress, "a: 2"));
   restore(copy("backup.db"), {.later_changes = LaterChanges::unknown});
-  EXPECT_EQ(release(kAddress)->number, 1'000'003u);
+  EXPECT_EQ(find_release(kAddress)->number, 1'000'003u);
   const log::Outcome created = run_ok(commands.publish(kOtherAddress, "b: 1"));
   EXPECT_EQ(created.published(0).release_number(), 1'000'003u) << "the lost data may have had this config";
   EXPECT_TRUE(created.published(0).is_first_release());
   open_request(kAddress);
   EXPECT_TRUE(queries.get_change_request(1'000'001));
 
-  EXPECT_EQ(summarize_state(file).value().releases, 4u) << "skipped versions do not count for the retention";
-  EXPECT_TRUE(queries.find_purge_candidates({.max_releases = 3}, Timestamp(), 100).value().release_ids.empty());
-  EXPECT_THAT(queries.find_purge_candidates({.max_releases = 2}, Timestamp(), 100).value().release_ids, ElementsAre(1u));
+  EXPECT_EQ(summarize_state(file).value().release_count, 4u) << "skipped versions do not count for the retention";
+  EXPECT_TRUE(queries.find_purge_candidates({.max_releases_per_config = 3}, Timestamp(), 100).value().release_ids.empty());
+  EXPECT_THAT(queries.find_purge_candidates({.max_releases_per_config = 2}, Timestamp(), 100).value().release_ids, ElementsAre(1u));
 }
 
 TEST_F(RestoreTest, RejectsFilesOfAnotherState) {
   const Path backup = copy("backup.db");
   ChangesSinceBackup other = since(revision());
   other.backup_revision += 1;
-  EXPECT_EQ(restore_state(backup, {.later_changes = LaterChanges::known, .changes = other}).error().code, Code::conflict);
+  EXPECT_EQ(restore_state(backup, {.later_changes = LaterChanges::known, .known_changes = other}).error().code, Code::conflict);
   EXPECT_EQ(compute_changes_since_backup(file, {.revision = 1, .cluster_id = "another"}, {}).error().code, Code::conflict);
   EXPECT_THAT(compute_changes_since_backup(file, {.revision = revision() + 1, .cluster_id = other.cluster_id}, {}).error(),
               HasReason("compared_state_older"));
@@ -513,7 +513,7 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
   };
   const auto change = [&] {
     if (random() % 3 == 0) {
-      run(commands.remove(random_address()));
+      run(commands.delete_config(random_address()));
     } else {
       run(commands.publish(random_address(), "v: " + std::to_string(random() % 5)));
     }
@@ -528,7 +528,7 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
     const Revision seen = revision();
     watcher.clear();
     look(0);
-    restore(backup, {.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "x"});
+    restore(backup, {.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"});
     ASSERT_GT(revision(), seen);
     look(seen);
     std::map<std::string, std::string> read;
@@ -542,13 +542,13 @@ TEST_F(RestoreTest, BringsWatchersToTheRestoredContent) {
 TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   run_ok(commands.save_draft(kAddress, "a: 2\n", 1));
-  log::Command start = commands.make();
+  log::Command start = commands.make_command();
   set_address(*start.mutable_put_gray_release()->mutable_address(), kAddress);
   start.mutable_put_gray_release()->set_name("canary");
   log::PublishConfigs content;
-  *start.mutable_put_gray_release()->mutable_content() = CommandFactory::add(content, kAddress, "a: 2\n");
+  *start.mutable_put_gray_release()->mutable_content() = CommandFactory::add_config(content, kAddress, "a: 2\n");
   run_ok(start);
-  log::Command open = commands.make();
+  log::Command open = commands.make_command();
   log::ChangeItem& item = *open.mutable_put_change_request()->add_items();
   set_address(*item.mutable_address(), kAddress);
   item.set_format("yaml");
@@ -557,7 +557,7 @@ TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
 
   restore(copy("backup.db"), {.later_changes = LaterChanges::unknown});
 
-  const ReleasePtr restored = release(kAddress);
+  const ReleasePtr restored = find_release(kAddress);
   EXPECT_GT(restored->number, 1u);
   EXPECT_EQ(queries.get_draft(restored->address).value().base_release, restored->number);
   EXPECT_EQ(queries.list_gray_releases(kAddress, false, {}).value().at(0).base_release, restored->number);
@@ -567,13 +567,13 @@ TEST_F(RestoreTest, KeepsTheBaseVersionOfDraftsAndChangeRequests) {
 }
 
 TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
-  log::Command encrypt = commands.make();
+  log::Command encrypt = commands.make_command();
   encrypt.mutable_put_keyring()->set_wrapped_keyring("keys");
   run_ok(encrypt);
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 1"));
   const Path unused = copy("unused.db");
   EXPECT_TRUE(drop_unused_keyring(unused).value());
-  EXPECT_EQ(read_file_keyring(unused).value(), "");
+  EXPECT_EQ(read_keyring_from_file(unused).value(), "");
   {
     const auto dropped = State::open(unused).value();
     log::Command in_clear = commands.publish("dev/shop/default/password.txt", "correct-horse");
@@ -582,7 +582,7 @@ TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
     EXPECT_TRUE(dropped->take_changes().events.empty()) << "no secret is stored in clear until there is a new keyring";
   }
 
-  log::Command subscribe = commands.make();
+  log::Command subscribe = commands.make_command();
   log::PutSubscription& op = *subscribe.mutable_put_subscription();
   op.set_name("chat");
   op.set_receiver_type("webhook");
@@ -590,7 +590,7 @@ TEST_F(RestoreTest, ReplacesTheKeyringOnlyIfNothingIsEncryptedWithIt) {
   op.set_url(std::string(kEncryptedMagic) + "address");
   run_ok(subscribe);
   EXPECT_FALSE(drop_unused_keyring(copy("subscription.db")).value());
-  log::Command unsubscribe = commands.make();
+  log::Command unsubscribe = commands.make_command();
   unsubscribe.mutable_delete_subscription()->set_name("chat");
   run_ok(unsubscribe);
 
@@ -605,25 +605,25 @@ TEST_F(RestoreTest, HasTheSameResultOnAllNodes) {
   const Path two = copy("two.db");
   const Revision at_backup = revision();
   run_ok(commands.publish("dev/shop/default/a.yaml", "a: 2"));
-  const RestoreOptions restore_options{.later_changes = LaterChanges::known, .changes = since(at_backup), .backup_name = "x"};
+  const RestoreOptions restore_options{.later_changes = LaterChanges::known, .known_changes = since(at_backup), .backup_name = "x"};
   ASSERT_TRUE(restore_state(item, restore_options));
   ASSERT_TRUE(restore_state(two, restore_options));
-  EXPECT_EQ(State::open(item).value()->checksum().value(), State::open(two).value()->checksum().value());
+  EXPECT_EQ(State::open(item).value()->compute_checksum().value(), State::open(two).value()->compute_checksum().value());
 }
 
 TEST_F(RestoreTest, EachRestoreOfABackupBeginsAnotherTimelineWithItsFirstCommand) {
-  const std::string original = state->timeline().value();
+  const std::string original = state->timeline_id().value();
   const Path first = copy("first.db"), second = copy("second.db");
   std::vector<std::string> ids{"", original};
   for (const Path& backup : {first, second}) {
     restore(backup, {.later_changes = LaterChanges::none, .backup_name = "last night's"});
-    EXPECT_EQ(state->timeline().value(), "");
+    EXPECT_EQ(state->timeline_id().value(), "");
     run_ok(commands.publish("dev/shop/default/" + backup.stem().string(), "1", "text"));
-    const std::string id = state->timeline().value();
+    const std::string id = state->timeline_id().value();
     EXPECT_THAT(ids, testing::Not(testing::Contains(id)));
     ids.push_back(id);
     run_ok(commands.publish("dev/shop/default/later", "1", "text"));
-    const Timeline stored = read_file_timeline(copy(id)).value();
+    const Timeline stored = read_timeline_from_file(copy(id)).value();
     EXPECT_EQ(stored.id, id);
     EXPECT_THAT(stored.ancestors, ElementsAre(Field(&Timeline::Ancestor::id, original)));
   }

@@ -28,6 +28,6 @@ Timeline read_timeline(Database& database);
 void start_timeline(Database& database, Timestamp backup_time);
 
 // Derives the id of the current timeline from its first command, and returns it.
-std::string assign_timeline_id(Database& database, std::string_view command, Timestamp now);
+std::string assign_timeline_id(Database& database, std::string_view first_command, Timestamp now);
 
 }  // namespace cc::state

@@ -24,10 +24,10 @@ struct StoredSchema {
 };
 
 std::optional<StoredSchema> find_schema(Database& database, const std::string& pattern) {
-  Rows rows = database.query("SELECT revision, content, author, time FROM json_schema WHERE pattern = ?", pattern);
+  RowCursor rows = database.query("SELECT revision, content, author, time FROM json_schema WHERE pattern = ?", pattern);
   if (!rows.next()) return std::nullopt;
   return StoredSchema{
-      .revision = rows.get_uint(0), .content = rows.get_string(1), .author = rows.get_string(2), .time = rows.get_time(3)};
+      .revision = rows.get_uint(0), .content = rows.get_string(1), .author = rows.get_string(2), .time = rows.get_timestamp(3)};
 }
 
 std::string describe_schema(Revision revision, const std::string& content) {
@@ -43,31 +43,31 @@ Result<> check_schema_precondition(const log::Precondition* expected, const std:
   if (!before) return fail(errors::ExpectedSchemaMissing{.pattern = pattern}, details);
   return fail(
       errors::SchemaChanged{
-          .pattern = pattern, .revision = revision, .author = before->author, .time = format_time(before->time)},
+          .pattern = pattern, .revision = revision, .author = before->author, .time = format_timestamp(before->time)},
       details);
 }
 
 std::string_view pattern_application(std::string_view pattern) {
-  const std::string_view application = split_address(pattern).application;
+  const std::string_view application = split_config_address(pattern).application;
   return application.contains('*') ? "*" : application;
 }
 
 Result<> check_schema_quota(ApplyContext& context, const std::string& pattern, std::uint64_t size) {
   std::uint64_t count = 1;
-  for (Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
-    if (pattern_application(rows.get_view(0)) != pattern_application(pattern)) continue;
-    Rows content =
+  for (RowCursor rows = context.db.query("SELECT pattern FROM json_schema WHERE pattern <> ?", pattern); rows.next();) {
+    if (pattern_application(rows.get_string_view(0)) != pattern_application(pattern)) continue;
+    RowCursor content =
         context.db.query("SELECT length(CAST(content AS BLOB)) FROM json_schema WHERE pattern = ?", rows.get_string(0));
     ++count;
     size += content.next() ? content.get_uint(0) : 0;
   }
-  if (count <= kMaxSchemas && size <= kMaxTotalSchemaBytes) return {};
-  return fail(errors::TooManySchemas{.limit = kMaxSchemas, .size = format_size(kMaxTotalSchemaBytes)});
+  if (count <= kMaxSchemasPerApplication && size <= kMaxSchemaBytesPerApplication) return {};
+  return fail(errors::TooManySchemas{.limit = kMaxSchemasPerApplication, .size = format_size(kMaxSchemaBytesPerApplication)});
 }
 
 void mark_schemas_changed(ApplyContext& context) {
-  context.cursor.schema_revision = latest_schema_revision(context.db);
-  context.cursor.changes.schemas_changed = true;
+  context.apply_state.schema_revision = read_latest_schema_revision(context.db);
+  context.apply_state.pending_changes.schemas_changed = true;
 }
 
 }  // namespace
@@ -78,25 +78,25 @@ SchemaSet load_schemas(Database& database, const SchemaSet& previous) {
     changed.insert(changed.end(), entry.pattern);
   std::vector<Schema> added;
   SchemaSet schemas;
-  for (Rows rows = database.query("SELECT pattern, revision FROM json_schema ORDER BY pattern"); rows.next();) {
+  for (RowCursor rows = database.query("SELECT pattern, revision FROM json_schema ORDER BY pattern"); rows.next();) {
     std::string pattern = rows.get_string(0);
     schemas.latest_revision = std::max(schemas.latest_revision, rows.get_uint(1));
     if (const Schema* const known = previous.items.find(pattern); known != nullptr && known->revision == rows.get_uint(1)) {
       changed.erase(pattern);
       continue;
     }
-    Rows rest = database.query("SELECT content, author, time FROM json_schema WHERE pattern = ?", pattern);
+    RowCursor rest = database.query("SELECT content, author, time FROM json_schema WHERE pattern = ?", pattern);
     if (!rest.next()) continue;
     added.push_back({.pattern = pattern,
                      .content = rest.get_string(0),
                      .author = rest.get_string(1),
                      .revision = rows.get_uint(1),
-                     .time = rest.get_time(2)});
+                     .time = rest.get_timestamp(2)});
     changed.insert(std::move(pattern));
   }
   schemas.items = previous.items.with_changes(std::vector(changed.begin(), changed.end()), std::move(added));
   for (const Schema& entry : schemas.items)
-    schemas.by_application.emplace(pattern_application(entry.pattern), &entry);
+    schemas.schemas_by_application.emplace(pattern_application(entry.pattern), &entry);
   return schemas;
 }
 
@@ -104,7 +104,7 @@ std::vector<const Schema*> SchemaSet::find_matching(const ConfigAddress& address
   const std::string text = address.to_string();
   std::vector<const Schema*> found;
   for (const std::string_view application : {std::string_view(address.application), std::string_view("*")}) {
-    for (auto [it, end] = by_application.equal_range(application); it != end; ++it) {
+    for (auto [it, end] = schemas_by_application.equal_range(application); it != end; ++it) {
       if (matches_address_pattern(it->second->pattern, text)) found.push_back(it->second);
     }
   }
@@ -112,33 +112,33 @@ std::vector<const Schema*> SchemaSet::find_matching(const ConfigAddress& address
   return found;
 }
 
-Revision latest_schema_revision(Database& database) {
+Revision read_latest_schema_revision(Database& database) {
   return database.query_uint("SELECT ifnull(max(revision), 0) FROM json_schema");
 }
 
 Result<> check_schemas_unchanged(ApplyContext& context, const std::string& address, Revision checked_revision) {
-  if (checked_revision >= context.cursor.schema_revision) return {};
-  Rows rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked_revision);
+  if (checked_revision >= context.apply_state.schema_revision) return {};
+  RowCursor rows = context.db.query("SELECT pattern FROM json_schema WHERE revision > ? ORDER BY pattern", checked_revision);
   while (rows.next()) {
-    if (matches_address_pattern(rows.get_view(0), address))
-      return context.reject_as_outdated(errors::SchemaWasChanged{.pattern = rows.get_view(0)});
+    if (matches_address_pattern(rows.get_string_view(0), address))
+      return context.reject_as_outdated(errors::SchemaWasChanged{.pattern = rows.get_string_view(0)});
   }
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::PutSchema& op) {
   const std::string& pattern = op.pattern();
-  context.set_action(AuditAction::schema_put, pattern);
-  const std::string environment(split_address(pattern).environment);
+  context.set_audit_action(AuditAction::schema_put, pattern);
+  const std::string environment(split_config_address(pattern).environment);
   if (!environment.contains('*')) TRYV(require_environment(context, environment));
   const auto before = find_schema(context.db, pattern);
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));
   if (before && before->content == op.content()) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   TRYV(check_schema_quota(context, pattern, op.content().size()));
-  const Revision revision = context.revision();
+  const Revision revision = context.ensure_revision();
   context.db.execute("INSERT OR REPLACE INTO json_schema VALUES (?, ?, ?, ?, ?)", pattern, revision,
                  context.command.actor(), context.command.time_ms(), op.content());
   mark_schemas_changed(context);
@@ -150,7 +150,7 @@ Result<> apply(ApplyContext& context, const log::PutSchema& op) {
 
 Result<> apply(ApplyContext& context, const log::DeleteSchema& op) {
   const std::string& pattern = op.pattern();
-  context.set_action(AuditAction::schema_delete, pattern);
+  context.set_audit_action(AuditAction::schema_delete, pattern);
   const auto before = find_schema(context.db, pattern);
   if (!before) return fail(errors::SchemaNotFound{.pattern = pattern});
   TRYV(check_schema_precondition(op.has_expected() ? &op.expected() : nullptr, pattern, before));

@@ -8,13 +8,13 @@ constexpr auto kPattern = "*/shop/*/application.yaml";
 class ApplySchemas : public StateTest {
  protected:
   log::Command put_schema(const std::string& pattern, const std::string& content = R"({"type":"object"})") {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_put_schema()->set_pattern(pattern);
     command.mutable_put_schema()->set_content(content);
     return command;
   }
   log::Command delete_schema(const std::string& pattern) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_delete_schema()->set_pattern(pattern);
     return command;
   }
@@ -37,11 +37,11 @@ TEST_F(ApplySchemas, KeepsASchemaUntilItIsDeleted) {
   EXPECT_EQ(schemas.items.at(0).content, R"({"type":"object"})");
   EXPECT_EQ(schemas.items.at(0).author, "wang");
   EXPECT_EQ(schemas.latest_revision, revision());
-  EXPECT_EQ(audit({.action = "schema.put"}).front().target, kPattern);
+  EXPECT_EQ(audit_records({.action = "schema.put"}).front().target, kPattern);
 
   run_ok(delete_schema(kPattern));
   EXPECT_TRUE(state->read_schemas()->items.empty());
-  EXPECT_EQ(audit({.action = "schema.delete"}).front().target, kPattern);
+  EXPECT_EQ(audit_records({.action = "schema.delete"}).front().target, kPattern);
   EXPECT_THAT(run(delete_schema(kPattern)), IsRejected(Code::not_found));
 }
 
@@ -72,7 +72,7 @@ TEST_F(ApplySchemas, RejectsContentCheckedWithAnOlderSchema) {
   const Revision latest = revision();
   EXPECT_TRUE(is_outdated(run(publish("a: 2\n", 0))));
   EXPECT_TRUE(is_outdated(run(commands.roll_back(kAddress, 1)))) << "rolling back is publishing, too";
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
   EXPECT_EQ(revision(), latest) << "a command that is proposed again has no effect before";
   run_ok(publish("a: 2\n", latest));
 }
@@ -88,11 +88,11 @@ TEST_F(ApplySchemas, KeepsPublishedConfigs) {
   log::Command same = publish("a: 1\n", 0);
   same.mutable_publish_configs()->set_skip_unchanged(true);
   EXPECT_TRUE(run_ok(same).published(0).unchanged());
-  run_ok(commands.remove(kAddress));
+  run_ok(commands.delete_config(kAddress));
 }
 
 TEST_F(ApplySchemas, LimitsTheNumberOfSchemas) {
-  const std::string large(kMaxTotalSchemaBytes / 4, ' ');
+  const std::string large(kMaxSchemaBytesPerApplication / 4, ' ');
   for (const char* name : {"a", "b", "c"})
     run_ok(put_schema(std::string("dev/shop/default/") + name, large));
   EXPECT_THAT(run(put_schema("dev/shop/default/d", large + " ")), IsRejected(Code::exhausted));

@@ -28,7 +28,7 @@ Checkpointer::Checkpointer(const Path& file, Database& writer, Limits limits)
   sqlite3_wal_hook(
       writer.handle(),
       [](void* self, sqlite3*, const char*, int frames) {
-        static_cast<Checkpointer*>(self)->frames_ = frames;
+        static_cast<Checkpointer*>(self)->wal_frames_ = frames;
         return SQLITE_OK;
       },
       this);
@@ -45,21 +45,21 @@ Checkpointer::~Checkpointer() {
 }
 
 void Checkpointer::on_commit() {
-  const bool restarted = frames_ < previous_frames_;  // the write-ahead log is written from the beginning again
-  if (restarted) checkpointed_frames_ = previous_frames_ = max_transaction_frames_ = frames_at_request_ = 0;
-  max_transaction_frames_ = std::max(max_transaction_frames_, frames_ - std::exchange(previous_frames_, frames_));
+  const bool restarted = wal_frames_ < previous_wal_frames_;  // the write-ahead log is written from the beginning again
+  if (restarted) checkpointed_frames_ = previous_wal_frames_ = max_transaction_frames_ = frames_at_request_ = 0;
+  max_transaction_frames_ = std::max(max_transaction_frames_, wal_frames_ - std::exchange(previous_wal_frames_, wal_frames_));
   const int hard_limit_pages = std::max(limits_.hard_limit_pages, kTransactionsPerWal * std::min(max_transaction_frames_, limits_.hard_limit_pages));
-  const bool near_limit = frames_ >= hard_limit_pages - std::max(limits_.soft_limit_pages / 2, max_transaction_frames_);
-  if (frames_ - frames_at_request_ < limits_.soft_limit_pages && !near_limit) return;
-  frames_at_request_ = frames_;
+  const bool near_limit = wal_frames_ >= hard_limit_pages - std::max(limits_.soft_limit_pages / 2, max_transaction_frames_);
+  if (wal_frames_ - frames_at_request_ < limits_.soft_limit_pages && !near_limit) return;
+  frames_at_request_ = wal_frames_;
   // After a long reader or a large import, copying takes seconds, and this thread also sends the heartbeats.
-  if (frames_ >= hard_limit_pages && frames_ - checkpointed_frames_ <= kMaxInlineCheckpointPages) {
+  if (wal_frames_ >= hard_limit_pages && wal_frames_ - checkpointed_frames_ <= kMaxInlineCheckpointPages) {
     if (const std::unique_lock checkpoint_lock(checkpoint_mutex_, kCheckpointTimeout); checkpoint_lock) checkpoint(writer_.handle());
     return;
   }
   {
     const std::lock_guard lock(mutex_);
-    requested_ = true;
+    checkpoint_requested_ = true;
   }
   wakeup_.notify_one();
   if (!thread_.joinable()) thread_ = std::thread([this] { run(); });
@@ -73,9 +73,9 @@ void Checkpointer::run() {
   try {
     const Database database(file_, Database::OpenMode::checkpoint);
     for (std::unique_lock lock(mutex_);;) {
-      wakeup_.wait(lock, [&] { return requested_ || stopping_; });
+      wakeup_.wait(lock, [&] { return checkpoint_requested_ || stopping_; });
       if (stopping_) return;
-      requested_ = false;
+      checkpoint_requested_ = false;
       lock.unlock();
       {
         const std::lock_guard checkpoint_lock(checkpoint_mutex_);
@@ -85,7 +85,7 @@ void Checkpointer::run() {
     }
   } catch (const SQLite::Exception& failure) {
     // Then only the writer checkpoints.
-    kLog.warn("cannot run the checkpoint thread", {{"error", sqlite_to_error(failure, file_)}});
+    kLog.warn("cannot run the checkpoint thread", {{"error", sqlite_exception_to_error(failure, file_)}});
   }
 }
 
@@ -95,7 +95,7 @@ void Checkpointer::checkpoint(sqlite3* connection) {
   if (outcome == SQLITE_OK) checkpointed_frames_ = copied;
   if (outcome == SQLITE_OK || outcome == SQLITE_BUSY) return;
   const SQLite::Exception failure(sqlite3_errmsg(connection), outcome);
-  kLog.warn("cannot checkpoint the state; will retry after the next changes", {{"error", sqlite_to_error(failure, file_)}});
+  kLog.warn("cannot checkpoint the state; will retry after the next changes", {{"error", sqlite_exception_to_error(failure, file_)}});
 }
 
 }  // namespace cc::state

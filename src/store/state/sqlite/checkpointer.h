@@ -45,8 +45,8 @@ class Checkpointer {
   Database& writer_;
   const Limits limits_;
   // Only used by the writer's thread:
-  int frames_ = 0;               // in the write-ahead log after the last commit
-  int previous_frames_ = 0;        // after the commit before
+  int wal_frames_ = 0;               // in the write-ahead log after the last commit
+  int previous_wal_frames_ = 0;        // after the commit before
   int max_transaction_frames_ = 0;  // frames, since the write-ahead log was restarted
   int frames_at_request_ = 0;            // frames at the last request
 
@@ -54,7 +54,7 @@ class Checkpointer {
   std::timed_mutex checkpoint_mutex_;     // held while copying
   std::mutex mutex_;
   std::condition_variable wakeup_;
-  bool requested_ = false, stopping_ = false;  // guarded by mutex_
+  bool checkpoint_requested_ = false, stopping_ = false;  // guarded by mutex_
   std::thread thread_;                  // started when it is first needed
 };
 

@@ -34,7 +34,7 @@ class Digest {
 // A query for the replicated columns of a table, in the order of its primary key.
 std::string build_replicated_rows_sql(Database& database, const std::string& table) {
   std::vector<std::string> columns, key;
-  for (Rows rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
+  for (RowCursor rows = database.query("SELECT name, pk FROM pragma_table_info(?) ORDER BY pk, cid", table); rows.next();) {
     const std::string name = rows.get_string(0);
     if (name == "message" || (table == "answered" && name == "outcome")) continue;
     if (table == "release" && name == "content") continue;
@@ -49,17 +49,17 @@ void add_table(Digest& digest, Database& database, const std::string& table) {
   const std::string sql = build_replicated_rows_sql(database, table);
   digest.add(sql);
   SQLite::Statement statement = database.prepare(sql);
-  for (Rows rows(statement); rows.next();) {
+  for (RowCursor rows(statement); rows.next();) {
     for (int column = 0; column < rows.column_count(); ++column)
-      digest.add(rows.get_view(column));
+      digest.add(rows.get_string_view(column));
   }
 }
 
 // The stored outcomes of requests, as far as they are replicated.
 void add_outcomes(Digest& digest, Database& database) {
   log::Outcome outcome;
-  for (Rows rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
-    const std::string_view bytes = rows.get_view(0);
+  for (RowCursor rows = database.query("SELECT outcome FROM answered ORDER BY sequence"); rows.next();) {
+    const std::string_view bytes = rows.get_string_view(0);
     if (!outcome.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
       throw SQLite::Exception("the outcome of an earlier request cannot be read", SQLITE_CORRUPT);
     strip_unreplicated_fields(outcome);
@@ -70,10 +70,10 @@ void add_outcomes(Digest& digest, Database& database) {
 // The contents of releases, wherever and however this node has stored them.
 void add_contents(Digest& digest, Database& database) {
   CompressedContentReader contents(database);
-  Rows rows = database.query("SELECT id, content FROM release ORDER BY config DESC, version DESC, id DESC");
+  RowCursor rows = database.query("SELECT id, content FROM release ORDER BY config DESC, version DESC, id DESC");
   while (rows.next()) {
-    const std::string* const compressed = rows.get_view(1).empty() ? contents.read(rows.get_uint(0)) : nullptr;
-    digest.add(compressed != nullptr ? *compressed : rows.get_view(1));
+    const std::string* const compressed = rows.get_string_view(1).empty() ? contents.read(rows.get_uint(0)) : nullptr;
+    digest.add(compressed != nullptr ? *compressed : rows.get_string_view(1));
   }
 }
 
@@ -83,7 +83,7 @@ std::string compute_state_checksum(Database& database) {
   CHECK(database.in_transaction());  // otherwise the tables may be of different moments
   Digest digest;
   // SQLite's own tables have statistics, which each node collects by itself.
-  for (Rows tables =
+  for (RowCursor tables =
            database.query("SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND "
                           "name <> 'compressed_content' ORDER BY name");
        tables.next();) {

@@ -17,7 +17,7 @@ class ComparedState : public StateTest {
   // A node with the same state, except for `change`.
   std::unique_ptr<State> other_node(const std::string& change) {
     const Path other = directory.path() / "other.db";
-    EXPECT_TRUE(state->begin_snapshot().value()->write(other));
+    EXPECT_TRUE(state->begin_snapshot().value()->write_to(other));
     Database(other, Database::OpenMode::write).execute_script(change);
     return State::open(other).value();
   }
@@ -31,15 +31,15 @@ TEST_F(ComparedState, HasAChecksumOfEveryTable) {
   Database database(file, Database::OpenMode::write);
   database.execute_script("PRAGMA ignore_check_constraints = ON; BEGIN; CREATE TABLE added_later (x INTEGER)");
   std::vector<std::string> tables;
-  for (Rows rows = database.query("SELECT name FROM sqlite_master WHERE type = 'table'"); rows.next();)
+  for (RowCursor rows = database.query("SELECT name FROM sqlite_master WHERE type = 'table'"); rows.next();)
     tables.push_back(rows.get_string(0));
   ASSERT_THAT(tables, testing::Contains("elapsed"));
   std::erase(tables, "compressed_content");  // counts as the contents of releases: compressed_contents_test.cc
   std::string before = compute_state_checksum(database);
   for (const std::string& table : tables) {
     std::vector<std::string> values;
-    for (Rows rows = database.query("SELECT type FROM pragma_table_info(?)", table); rows.next();)
-      values.emplace_back(rows.get_view(0) == "BLOB" ? "x''" : "4711");
+    for (RowCursor rows = database.query("SELECT type FROM pragma_table_info(?)", table); rows.next();)
+      values.emplace_back(rows.get_string_view(0) == "BLOB" ? "x''" : "4711");
     database.execute_script(fmt::format("INSERT INTO [{}] VALUES ({})", table, fmt::join(values, ",")));
     const std::string after = compute_state_checksum(database);
     EXPECT_NE(after, before) << table;

@@ -29,8 +29,8 @@ Path resolved_path(const Path& file) {
 
 }  // namespace
 
-CorruptionListener::CorruptionListener(const Path& file, std::function<void(const std::string&)> callback)
-    : file_(resolved_path(file)), callback_(std::move(callback)) {
+CorruptionListener::CorruptionListener(const Path& file, std::function<void(const std::string&)> on_corruption)
+    : file_(resolved_path(file)), on_corruption_(std::move(on_corruption)) {
   const std::lock_guard lock(listener_registry().mutex);
   listener_registry().listeners.push_back(this);
 }
@@ -44,7 +44,7 @@ void CorruptionListener::report(const Path& file, const std::string& description
   const Path resolved = resolved_path(file);
   const std::lock_guard lock(listener_registry().mutex);
   for (const CorruptionListener* listener : listener_registry().listeners) {
-    if (listener->file_ == resolved) listener->callback_(description);
+    if (listener->file_ == resolved) listener->on_corruption_(description);
   }
 }
 

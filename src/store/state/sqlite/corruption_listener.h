@@ -10,9 +10,9 @@ namespace cc::state {
 
 class CorruptionListener {
  public:
-  // `callback` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It must not
+  // `on_corruption` runs for each report about `file`, on the thread that reports, until the watch is destroyed. It must not
   // block, and must not use the state.
-  CorruptionListener(const Path& file, std::function<void(const std::string& description)> callback);
+  CorruptionListener(const Path& file, std::function<void(const std::string& description)> on_corruption);
   ~CorruptionListener();
   CorruptionListener(const CorruptionListener&) = delete;
   CorruptionListener& operator=(const CorruptionListener&) = delete;
@@ -22,7 +22,7 @@ class CorruptionListener {
 
  private:
   const Path file_;
-  const std::function<void(const std::string&)> callback_;
+  const std::function<void(const std::string&)> on_corruption_;
 };
 
 }  // namespace cc::state

@@ -114,7 +114,7 @@ TEST(UnavailableState, ReportsAMissingFolder) {
 
 TEST(UnavailableState, ReportsAMissingFileInQueries) {
   const TempDirectory directory;
-  EXPECT_EQ(Queries(directory.path() / "state.db").counts().error().code, Code::unavailable);
+  EXPECT_EQ(Queries(directory.path() / "state.db").count_rows().error().code, Code::unavailable);
 }
 
 // Runs as the user `nobody`, because permissions do not limit root.
@@ -174,7 +174,7 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     std::optional<Error> error;
     for (int i = 0; i < 40 && !error; ++i) {  // more than the page cache can hold
       const auto command = commands.publish_uncompressed("prod/shop/default/large-" + std::to_string(i), large);
-      if (auto response = state->apply(index_ + 1 + static_cast<Index>(i), command.SerializeAsString()); !response)
+      if (auto response = state->apply(index_ + 1 + static_cast<LogIndex>(i), command.SerializeAsString()); !response)
         error = response.error();
     }
     if (!error) {
@@ -185,7 +185,7 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
     EXPECT_EQ(error->code, Code::unavailable) << error->message;
     EXPECT_THAT(error->message, HasSubstr("full"));
     state->roll_back();
-    EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 1\n");
+    EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 1\n");
     EXPECT_EQ(checksum(), sum);
     EXPECT_EQ(queries.list_configs({}, {}, {}).value().items.size(), 1u);
     EXPECT_EQ(state->position().applied_index, 2);
@@ -197,14 +197,14 @@ TEST_F(DiskFull, StopsApplyingButNotReadingAndRecoversWithFreeSpace) {
   }
   EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 2);
   reopen();
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
 }
 
 TEST_F(DiskFull, KeepsTheOldStateIfARestoreRunsOutOfSpace) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   const std::string sum = checksum();
   const TempDirectory elsewhere;
-  ASSERT_TRUE(state->begin_snapshot().value()->write(elsewhere.path() / "snapshot"));
+  ASSERT_TRUE(state->begin_snapshot().value()->write_to(elsewhere.path() / "snapshot"));
   {
     const ScopedFileSizeLimit size_limit(4096);
     const auto restored = state->restore(elsewhere.path() / "snapshot");

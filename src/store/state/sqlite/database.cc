@@ -29,7 +29,7 @@ void configure() {
 
 const char* configured_vfs() {
   configure();
-  return page_checksum_vfs();
+  return page_checksum_vfs_name();
 }
 
 int open_flags(Database::OpenMode open_mode) {
@@ -57,7 +57,7 @@ Database::Database(const Path& file, OpenMode open_mode)
     // For a new file: unused space can be returned to the disk later; see store/state/sqlite/maintenance.h.
     execute_script("PRAGMA auto_vacuum = INCREMENTAL");
     // The result is checked: without an error, SQLite may keep the old mode.
-    if (Rows mode = query("PRAGMA journal_mode = WAL"); !mode.next() || mode.get_view(0) != "wal")
+    if (RowCursor mode = query("PRAGMA journal_mode = WAL"); !mode.next() || mode.get_string_view(0) != "wal")
       throw SQLite::Exception("the file system lacks the shared memory that a write-ahead log needs", SQLITE_CANTOPEN);
   }
   execute_script(open_mode == OpenMode::read ? kReaderPragmas : kWriterPragmas);
@@ -65,7 +65,7 @@ Database::Database(const Path& file, OpenMode open_mode)
 }
 
 SQLite::Statement& Database::cached_statement(const char* sql) {
-  deferred_.flush_referenced_tables(sql);
+  deferred_writes_.flush_referenced_tables(sql);
   const auto found = statement_cache_.find(sql);
   if (found != statement_cache_.end()) return found->second;
   return statement_cache_.emplace(sql, SQLite::Statement(database_, sql)).first->second;
@@ -77,18 +77,18 @@ bool Database::is_writing() const {
 }
 
 void Database::defer_insert(std::string_view table, std::initializer_list<ColumnValue> row) {
-  deferred_.insert(table, row);
-  if (!is_writing()) deferred_.flush_all();
+  deferred_writes_.insert(table, row);
+  if (!is_writing()) deferred_writes_.flush_all();
 }
 
-void Database::defer_update(std::string_view table, std::string_view sql, const std::string& key,
-                            std::initializer_list<std::uint64_t> numbers) {
-  deferred_.update(table, sql, key, numbers);
-  if (!is_writing()) deferred_.flush_all();
+void Database::defer_update(std::string_view table, std::string_view sql, const std::string& row_key,
+                            std::initializer_list<std::uint64_t> values) {
+  deferred_writes_.update(table, sql, row_key, values);
+  if (!is_writing()) deferred_writes_.flush_all();
 }
 
 void Database::roll_back() {
-  deferred_.discard();
+  deferred_writes_.discard_all();
   if (in_transaction()) execute_script("ROLLBACK");
 }
 
@@ -96,7 +96,7 @@ bool Database::in_transaction() const {
   return sqlite3_get_autocommit(handle()) == 0;
 }
 
-Error sqlite_to_error(const SQLite::Exception& exception, const Path& file) {
+Error sqlite_exception_to_error(const SQLite::Exception& exception, const Path& file) {
   constexpr int kPrimaryCode = 0xff;
   const std::string name = file.string();
   const std::string_view cause = exception.what();

@@ -30,12 +30,12 @@ inline Timestamp from_unix_ms(std::int64_t milliseconds) {
 }
 
 // The rows of a cached statement. The destructor resets the statement for its next use.
-class Rows {
+class RowCursor {
  public:
-  explicit Rows(SQLite::Statement& statement) : statement_(&statement) {}
-  Rows(Rows&& other) noexcept : statement_(std::exchange(other.statement_, nullptr)) {}
-  Rows& operator=(Rows&&) = delete;
-  ~Rows() {
+  explicit RowCursor(SQLite::Statement& statement) : statement_(&statement) {}
+  RowCursor(RowCursor&& other) noexcept : statement_(std::exchange(other.statement_, nullptr)) {}
+  RowCursor& operator=(RowCursor&&) = delete;
+  ~RowCursor() {
     if (statement_ != nullptr) statement_->tryReset();
   }
 
@@ -44,14 +44,14 @@ class Rows {
   std::int64_t get_int(int column) const { return statement_->getColumn(column).getInt64(); }
   std::uint64_t get_uint(int column) const { return static_cast<std::uint64_t>(get_int(column)); }
   bool get_bool(int column) const { return get_int(column) != 0; }
-  Timestamp get_time(int column) const { return from_unix_ms(get_int(column)); }
+  Timestamp get_timestamp(int column) const { return from_unix_ms(get_int(column)); }
   bool is_null(int column) const { return statement_->getColumn(column).isNull(); }
-  std::string_view get_view(int column) const {  // valid until next(); text or bytes
+  std::string_view get_string_view(int column) const {  // valid until next(); text or bytes
     const SQLite::Column value = statement_->getColumn(column);
     const auto* bytes = static_cast<const char*>(value.getBlob());
     return bytes == nullptr ? std::string_view() : std::string_view(bytes, static_cast<std::size_t>(value.getBytes()));
   }
-  std::string get_string(int column) const { return std::string(get_view(column)); }
+  std::string get_string(int column) const { return std::string(get_string_view(column)); }
   int column_count() const { return statement_->getColumnCount(); }
 
  private:
@@ -70,9 +70,9 @@ class Database {
   // Runs a query. `sql` must be a literal, because its address identifies the prepared statement. Each literal can only
   // be used once at a time.
   template <std::size_t N, class... Values>
-  [[nodiscard]] Rows query(const char (&sql)[N], const Values&... values) {
+  [[nodiscard]] RowCursor query(const char (&sql)[N], const Values&... values) {
     SQLite::Statement& statement = cached_statement(sql);
-    Rows rows(statement);
+    RowCursor rows(statement);
     int index = 0;
     (bind_copy(statement, ++index, values), ...);
     return rows;
@@ -80,34 +80,34 @@ class Database {
   // The number in the first row; 0 if there is no row.
   template <std::size_t N>
   [[nodiscard]] std::uint64_t query_uint(const char (&sql)[N]) {
-    Rows rows = query(sql);
+    RowCursor rows = query(sql);
     return rows.next() ? rows.get_uint(0) : 0;
   }
   // Runs a change, and returns the number of changed rows.
   template <std::size_t N, class... Values>
   int execute(const char (&sql)[N], const Values&... values) {
     SQLite::Statement& statement = cached_statement(sql);
-    const Rows reset_after(statement);
+    const RowCursor reset_after(statement);
     int index = 0;
     (bind_no_copy(statement, ++index, values), ...);
     return statement.exec();
   }
   // A statement whose text is not a literal.
   [[nodiscard]] SQLite::Statement prepare(const std::string& sql) {
-    deferred_.flush_referenced_tables(sql);
+    deferred_writes_.flush_referenced_tables(sql);
     return {database_, sql};
   }
   // Runs any number of statements without values.
   void execute_script(const std::string& sql) {
-    deferred_.flush_all();
+    deferred_writes_.flush_all();
     database_.exec(sql);
   }
 
   // In a transaction, these two writes are deferred until a statement names the table, or until execute_script(), which
   // includes COMMIT. Then their errors are thrown. The parameters are those of DeferredWrites.
   void defer_insert(std::string_view table, std::initializer_list<ColumnValue> row);
-  void defer_update(std::string_view table, std::string_view sql, const std::string& key,
-                    std::initializer_list<std::uint64_t> numbers);
+  void defer_update(std::string_view table, std::string_view sql, const std::string& row_key,
+                    std::initializer_list<std::uint64_t> values);
   // Undoes the transaction, if there is one, including its deferred writes.
   void roll_back();
 
@@ -144,19 +144,19 @@ class Database {
 
   SQLite::Database database_;
   std::unordered_map<const char*, SQLite::Statement> statement_cache_;
-  DeferredWrites deferred_{handle()};
+  DeferredWrites deferred_writes_{handle()};
 };
 
 // Converts an error of SQLite to one of our codes, with advice.
-Error sqlite_to_error(const SQLite::Exception& exception, const Path& file);
+Error sqlite_exception_to_error(const SQLite::Exception& exception, const Path& file);
 
-// Runs `body`, which returns a Result, and converts exceptions of SQLite to Errors.
-template <class Body>
-auto catch_sqlite_errors(const Path& file, Body&& body) -> decltype(body()) {
+// Runs `operation`, which returns a Result, and converts exceptions of SQLite to Errors.
+template <class Operation>
+auto catch_sqlite_errors(const Path& file, Operation&& operation) -> decltype(operation()) {
   try {
-    return body();
+    return operation();
   } catch (const SQLite::Exception& exception) {
-    return fail(sqlite_to_error(exception, file));
+    return fail(sqlite_exception_to_error(exception, file));
   } catch (const std::bad_alloc&) {
     return fail(errors::StateOutOfMemory{.file = file.string()});
   }

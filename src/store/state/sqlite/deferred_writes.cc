@@ -26,26 +26,26 @@ void DeferredWrites::StatementDeleter::operator()(sqlite3_stmt* statement) const
 
 void DeferredWrites::insert(std::string_view table, std::initializer_list<ColumnValue> row) {
   auto inserts = std::ranges::find(inserts_, table, &PendingInserts::table);
-  if (inserts == inserts_.end()) inserts = inserts_.insert(inserts, {.table = table, .columns = row.size()});
-  CHECK(row.size() == inserts->columns, table, row.size(), inserts->columns);
+  if (inserts == inserts_.end()) inserts = inserts_.insert(inserts, {.table = table, .column_count = row.size()});
+  CHECK(row.size() == inserts->column_count, table, row.size(), inserts->column_count);
   for (const ColumnValue& value : row) {
     const bool is_integer = value.type == ColumnValue::Type::integer;
     inserts->values.push_back({.type = value.type,
                                .size = static_cast<std::uint32_t>(value.bytes.size()),
-                               .number = is_integer ? value.integer : std::ssize(inserts->bytes)});
+                               .integer_or_offset = is_integer ? value.integer : std::ssize(inserts->bytes)});
     if (!value.bytes.empty()) inserts->bytes += value.bytes;
   }
-  if (inserts->values.size() >= kMaxRows * inserts->columns || inserts->bytes.size() >= kMaxBytes) flush(*inserts);
+  if (inserts->values.size() >= kMaxRows * inserts->column_count || inserts->bytes.size() >= kMaxBytes) flush(*inserts);
 }
 
-void DeferredWrites::update(std::string_view table, std::string_view sql, const std::string& key,
-                            std::initializer_list<std::uint64_t> numbers) {
+void DeferredWrites::update(std::string_view table, std::string_view sql, const std::string& row_key,
+                            std::initializer_list<std::uint64_t> values) {
   auto updates = std::ranges::find(updates_, table, &PendingUpdates::table);
   if (updates == updates_.end())
     updates = updates_.insert(updates, {.table = table, .sql = sql, .statement = prepare(sql)});
   CHECK(sql == updates->sql, sql, updates->sql);
-  updates->by_key[key] = numbers;
-  if (updates->by_key.size() >= kMaxRows) flush(*updates);
+  updates->values_by_key[row_key] = values;
+  if (updates->values_by_key.size() >= kMaxRows) flush(*updates);
 }
 
 void DeferredWrites::flush_referenced_tables(std::string_view sql) {
@@ -53,7 +53,7 @@ void DeferredWrites::flush_referenced_tables(std::string_view sql) {
     if (!inserts.values.empty() && sql.contains(inserts.table)) flush(inserts);
   }
   for (PendingUpdates& updates : updates_) {
-    if (!updates.by_key.empty() && sql.contains(updates.table)) flush(updates);
+    if (!updates.values_by_key.empty() && sql.contains(updates.table)) flush(updates);
   }
 }
 
@@ -64,42 +64,42 @@ void DeferredWrites::flush_all() {
     flush(updates);
 }
 
-void DeferredWrites::discard() {
+void DeferredWrites::discard_all() {
   inserts_.clear();
   updates_.clear();
 }
 
 DeferredWrites::Statement DeferredWrites::prepare(std::string_view sql) {
   sqlite3_stmt* statement = nullptr;
-  check(sqlite3_prepare_v2(connection_, sql.data(), static_cast<int>(sql.size()), &statement, nullptr));
+  throw_if_error(sqlite3_prepare_v2(connection_, sql.data(), static_cast<int>(sql.size()), &statement, nullptr));
   return Statement(statement);
 }
 
 // OR FAIL: otherwise SQLite would copy each page before it changes it, so that it can undo this one statement.
-DeferredWrites::Statement DeferredWrites::prepare_insert(const PendingInserts& inserts, std::size_t rows) {
-  const std::string row = fmt::format("({})", fmt::join(std::string(inserts.columns, '?'), ","));
+DeferredWrites::Statement DeferredWrites::prepare_insert(const PendingInserts& inserts, std::size_t row_count) {
+  const std::string row = fmt::format("({})", fmt::join(std::string(inserts.column_count, '?'), ","));
   return prepare(
-      fmt::format("INSERT OR FAIL INTO {} VALUES {}", inserts.table, fmt::join(std::vector(rows, row), ",")));
+      fmt::format("INSERT OR FAIL INTO {} VALUES {}", inserts.table, fmt::join(std::vector(row_count, row), ",")));
 }
 
 void DeferredWrites::execute(sqlite3_stmt* statement) {
   sqlite3_step(statement);
-  check(sqlite3_reset(statement));  // returns the error of the step
+  throw_if_error(sqlite3_reset(statement));  // returns the error of the step
 }
 
-void DeferredWrites::check(int code) {
+void DeferredWrites::throw_if_error(int code) {
   if (code == SQLITE_OK) return;
   const SQLite::Exception failure(connection_, code);
-  discard();
+  discard_all();
   throw SQLite::Exception(failure);
 }
 
 void DeferredWrites::flush(PendingInserts& inserts) {
   const auto bind = [&](sqlite3_stmt* statement, int index, const StoredValue& value) {
-    const auto bytes = [&] { return inserts.bytes.data() + value.number; };
+    const auto bytes = [&] { return inserts.bytes.data() + value.integer_or_offset; };
     switch (value.type) {
       case ColumnValue::Type::integer:
-        return sqlite3_bind_int64(statement, index, value.number);
+        return sqlite3_bind_int64(statement, index, value.integer_or_offset);
       case ColumnValue::Type::text:
         return sqlite3_bind_text(statement, index, bytes(), static_cast<int>(value.size), SQLITE_STATIC);
       case ColumnValue::Type::blob:
@@ -109,15 +109,15 @@ void DeferredWrites::flush(PendingInserts& inserts) {
     }
     return sqlite3_bind_null(statement, index);
   };
-  for (std::span rest = inserts.values; rest.size() >= inserts.columns;) {
-    const std::size_t rows = rest.size() >= kRowsPerInsert * inserts.columns ? kRowsPerInsert : 1;
+  for (std::span rest = inserts.values; rest.size() >= inserts.column_count;) {
+    const std::size_t rows = rest.size() >= kRowsPerInsert * inserts.column_count ? kRowsPerInsert : 1;
     Statement& statement = rows == 1 ? inserts.single_row_statement : inserts.multi_row_statement;
     if (!statement) statement = prepare_insert(inserts, rows);
     int index = 0;
-    for (const StoredValue& value : rest.first(rows * inserts.columns))
-      check(bind(statement.get(), ++index, value));
+    for (const StoredValue& value : rest.first(rows * inserts.column_count))
+      throw_if_error(bind(statement.get(), ++index, value));
     execute(statement.get());
-    rest = rest.subspan(rows * inserts.columns);
+    rest = rest.subspan(rows * inserts.column_count);
   }
   inserts.values.clear();
   inserts.bytes.clear();
@@ -126,14 +126,14 @@ void DeferredWrites::flush(PendingInserts& inserts) {
 
 void DeferredWrites::flush(PendingUpdates& updates) {
   sqlite3_stmt* const statement = updates.statement.get();
-  for (const auto& [key, numbers] : updates.by_key) {
+  for (const auto& [key, numbers] : updates.values_by_key) {
     int index = 0;
     for (const std::uint64_t number : numbers)
-      check(sqlite3_bind_int64(statement, ++index, static_cast<std::int64_t>(number)));
-    check(sqlite3_bind_text(statement, ++index, key.data(), static_cast<int>(key.size()), SQLITE_STATIC));
+      throw_if_error(sqlite3_bind_int64(statement, ++index, static_cast<std::int64_t>(number)));
+    throw_if_error(sqlite3_bind_text(statement, ++index, key.data(), static_cast<int>(key.size()), SQLITE_STATIC));
     execute(statement);
   }
-  updates.by_key.clear();
+  updates.values_by_key.clear();
 }
 
 }  // namespace cc::state

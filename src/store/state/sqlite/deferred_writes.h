@@ -50,15 +50,15 @@ class DeferredWrites {
 
   // Adds a row with all columns of the table.
   void insert(std::string_view table, std::initializer_list<ColumnValue> row);
-  // `sql` updates one row of the table. Its parameters are `numbers`, then `key`. Replaces a deferred update with the
+  // `sql` updates one row of the table. Its parameters are `values`, then `row_key`. Replaces a deferred update with the
   // same key. requires: all deferred writes of this table use this statement
-  void update(std::string_view table, std::string_view sql, const std::string& key,
-              std::initializer_list<std::uint64_t> numbers);
+  void update(std::string_view table, std::string_view sql, const std::string& row_key,
+              std::initializer_list<std::uint64_t> values);
 
   // Executes the writes of each table whose name occurs in `sql`.
   void flush_referenced_tables(std::string_view sql);
   void flush_all();
-  void discard();
+  void discard_all();
 
  private:
   struct StatementDeleter {
@@ -69,11 +69,11 @@ class DeferredWrites {
   struct StoredValue {
     ColumnValue::Type type;
     std::uint32_t size;   // of a text or blob
-    std::int64_t number;  // an integer, or the offset of the bytes
+    std::int64_t integer_or_offset;  // an integer, or the offset of the bytes
   };
   struct PendingInserts {
     std::string_view table;
-    std::size_t columns = 0;
+    std::size_t column_count = 0;
     Statement single_row_statement{}, multi_row_statement{};
     std::vector<StoredValue> values{};  // row after row
     std::string bytes{};
@@ -81,13 +81,13 @@ class DeferredWrites {
   struct PendingUpdates {
     std::string_view table, sql;
     Statement statement;
-    boost::unordered_flat_map<std::string, std::vector<std::uint64_t>> by_key{};
+    boost::unordered_flat_map<std::string, std::vector<std::uint64_t>> values_by_key{};
   };
 
   Statement prepare(std::string_view sql);
-  Statement prepare_insert(const PendingInserts& inserts, std::size_t rows);
+  Statement prepare_insert(const PendingInserts& inserts, std::size_t row_count);
   void execute(sqlite3_stmt* statement);
-  void check(int code);  // of SQLite; after an error, discards everything and throws
+  void throw_if_error(int code);  // of SQLite; after an error, discards everything and throws
   void flush(PendingInserts& inserts);
   void flush(PendingUpdates& updates);
 

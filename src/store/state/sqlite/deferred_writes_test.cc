@@ -43,12 +43,12 @@ TEST_F(DeferredWritesTest, AreCommittedWithAllTheirValues) {
   writer.execute_script("COMMIT");
 
   Database reader(file, Database::OpenMode::read);
-  Rows rows = reader.query("SELECT id, name, content, parent FROM event ORDER BY id");
+  RowCursor rows = reader.query("SELECT id, name, content, parent FROM event ORDER BY id");
   for (int id = 0; id < kRows; ++id) {
     ASSERT_TRUE(rows.next());
     EXPECT_EQ(rows.get_int(0), id);
-    EXPECT_EQ(rows.get_view(1), make_text(id));
-    EXPECT_EQ(rows.get_view(2), make_text(id));
+    EXPECT_EQ(rows.get_string_view(1), make_text(id));
+    EXPECT_EQ(rows.get_string_view(2), make_text(id));
     EXPECT_TRUE(id % 2 == 0 ? !rows.is_null(3) && rows.get_int(3) == -id : rows.is_null(3)) << id;
   }
   EXPECT_FALSE(rows.next());

@@ -62,32 +62,32 @@ void track_identity_changes(Database& database) {
   database.execute_script(sql);
 }
 
-Result<IdentityUpdate> take_identity_changes(Database& database, bool full) {
-  IdentityUpdate update{.is_full = full};
+Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full) {
+  IdentityUpdate update{.is_full = force_full};
   std::set<std::string> keys;
-  for (Rows rows = database.query("SELECT kind, name FROM changed_identity"); rows.next();) {
-    const std::string_view kind = rows.get_view(0);
-    if (kind == "user") update.user_names.push_back(rows.get_string(1));
+  for (RowCursor rows = database.query("SELECT kind, name FROM changed_identity"); rows.next();) {
+    const std::string_view kind = rows.get_string_view(0);
+    if (kind == "user") update.changed_user_names.push_back(rows.get_string(1));
     if (kind == "key") keys.insert(rows.get_string(1));
     if (kind == "application") update.new_applications.push_back(rows.get_string(1));
     if (kind == "tokens") update.has_revoked_tokens = true;
     if (kind == "all") update.is_full = true;
   }
   // Their permissions can rest on those of their creator.
-  for (const std::string& user : update.user_names) {
-    for (Rows rows = database.query("SELECT id FROM access_key WHERE created_by = ? AND revoked = 0", user);
+  for (const std::string& user : update.changed_user_names) {
+    for (RowCursor rows = database.query("SELECT id FROM access_key WHERE created_by = ? AND revoked = 0", user);
          rows.next();)
       keys.insert(rows.get_string(0));
   }
-  update.key_ids.assign(keys.begin(), keys.end());
-  if (update.user_names.size() + keys.size() + update.new_applications.size() > kMaxChangedRows)
+  update.changed_access_key_ids.assign(keys.begin(), keys.end());
+  if (update.changed_user_names.size() + keys.size() + update.new_applications.size() > kMaxChangedRows)
     update.is_full = true;
   if (update.is_full) {
-    TRY(update.rows, load_identity_data(database));
+    TRY(update.data, load_identity_data(database));
   } else {
-    TRY(update.rows.users, load_users(database, update.user_names));
-    update.rows.access_keys = load_access_keys(database, update.key_ids);
-    if (update.has_revoked_tokens) update.rows.revoked_tokens = load_revoked_tokens(database);
+    TRY(update.data.users, load_users(database, update.changed_user_names));
+    update.data.access_keys = load_access_keys(database, update.changed_access_key_ids);
+    if (update.has_revoked_tokens) update.data.revoked_tokens = load_revoked_tokens(database);
   }
   database.execute("DELETE FROM changed_identity");
   return update;

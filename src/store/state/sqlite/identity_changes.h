@@ -11,6 +11,6 @@ namespace cc::state {
 // Call it once for a connection. At first, everything counts as changed.
 void track_identity_changes(Database& database);
 // See State::take_identity_update().
-Result<IdentityUpdate> take_identity_changes(Database& database, bool full);
+Result<IdentityUpdate> take_identity_changes(Database& database, bool force_full);
 
 }  // namespace cc::state

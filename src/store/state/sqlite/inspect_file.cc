@@ -5,7 +5,7 @@
 #include "base/async/check_stop.h"
 #include "base/system/thread_priority.h"
 #include "model/encrypted_content.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/tables/encrypted_items.h"
 #include "store/state/tables/release_rows.h"
 #include "store/state/sqlite/database.h"
@@ -20,53 +20,53 @@ StateSummary read_summary(Database& database) {
   return {.schema_version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version")),
           .position = read_position(database),
           .timeline = read_timeline(database),
-          .configs = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0"),
-          .releases = database.query_uint("SELECT count(*) FROM release"),
-          .environments = database.query_uint("SELECT count(*) FROM environment"),
-          .applications = database.query_uint("SELECT count(*) FROM application"),
-          .drafts = database.query_uint("SELECT count(*) FROM draft"),
-          .users = database.query_uint("SELECT count(*) FROM user"),
-          .audit_records = database.query_uint("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
+          .config_count = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0"),
+          .release_count = database.query_uint("SELECT count(*) FROM release"),
+          .environment_count = database.query_uint("SELECT count(*) FROM environment"),
+          .application_count = database.query_uint("SELECT count(*) FROM application"),
+          .draft_count = database.query_uint("SELECT count(*) FROM draft"),
+          .user_count = database.query_uint("SELECT count(*) FROM user"),
+          .audit_record_count = database.query_uint("SELECT (SELECT count(*) FROM audit) + (SELECT count(*) FROM attempt)")};
 }
 
 }  // namespace
 
 bool operator==(const StateSummary& a, const StateSummary& b) {
   return a.position.revision == b.position.revision && a.position.cluster_id == b.position.cluster_id &&
-         a.configs == b.configs && a.releases == b.releases && a.environments == b.environments &&
-         a.applications == b.applications && a.drafts == b.drafts && a.users == b.users &&
-         a.audit_records == b.audit_records;
+         a.config_count == b.config_count && a.release_count == b.release_count && a.environment_count == b.environment_count &&
+         a.application_count == b.application_count && a.draft_count == b.draft_count && a.user_count == b.user_count &&
+         a.audit_record_count == b.audit_record_count;
 }
 
-Result<StateSummary> summarize_state(const Path& file) {
-  return catch_sqlite_errors(file, [&]() -> Result<StateSummary> {
-    const auto database = open_reader(file);
+Result<StateSummary> summarize_state(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<StateSummary> {
+    const auto database = open_read_connection(state_file);
     database->execute_script("BEGIN");  // all queries see one state; ended by closing the connection
-    TRYV(check_schema(*database, file));
+    TRYV(check_schema_supported(*database, state_file));
     return read_summary(*database);
   });
 }
 
-Result<Position> read_file_position(const Path& file) {
-  return catch_sqlite_errors(file, [&]() -> Result<Position> { return read_position(*open_reader(file)); });
+Result<AppliedPosition> read_position_from_file(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<AppliedPosition> { return read_position(*open_read_connection(state_file)); });
 }
 
-Result<Timeline> read_file_timeline(const Path& file) {
-  return catch_sqlite_errors(file, [&]() -> Result<Timeline> { return read_timeline(*open_reader(file)); });
+Result<Timeline> read_timeline_from_file(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<Timeline> { return read_timeline(*open_read_connection(state_file)); });
 }
 
-Result<std::string> read_file_keyring(const Path& file) {
-  return catch_sqlite_errors(file, [&]() -> Result<std::string> {
-    Database database(file, Database::OpenMode::write);
-    TRYV(migrate(database, file));
-    Rows rows = database.query("SELECT wrapped FROM keyring");
+Result<std::string> read_keyring_from_file(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<std::string> {
+    Database database(state_file, Database::OpenMode::write);
+    TRYV(migrate_schema(database, state_file));
+    RowCursor rows = database.query("SELECT wrapped FROM keyring");
     return rows.next() ? rows.get_string(0) : std::string();
   });
 }
 
-Result<bool> drop_unused_keyring(const Path& file) {
-  return catch_sqlite_errors(file, [&]() -> Result<bool> {
-    Database database(file, Database::OpenMode::write);
+Result<bool> drop_unused_keyring(const Path& state_file) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<bool> {
+    Database database(state_file, Database::OpenMode::write);
     bool used = false;
     TRYV(visit_encrypted_items(database, [&](const EncryptedItem& item) {
       used = used || (item.kind != EncryptedItem::Kind::password && item.kind != EncryptedItem::Kind::access_key);
@@ -79,27 +79,27 @@ Result<bool> drop_unused_keyring(const Path& file) {
   });
 }
 
-Result<std::vector<ReleasePtr>> read_file_configs(const Path& file, const std::string& prefix) {
-  return catch_sqlite_errors(file, [&]() -> Result<std::vector<ReleasePtr>> {
-    Database database(file, Database::OpenMode::write);
-    TRYV(migrate(database, file));
+Result<std::vector<ReleasePtr>> read_configs_from_file(const Path& state_file, const std::string& address_prefix) {
+  return catch_sqlite_errors(state_file, [&]() -> Result<std::vector<ReleasePtr>> {
+    Database database(state_file, Database::OpenMode::write);
+    TRYV(migrate_schema(database, state_file));
     std::vector<ReleasePtr> found;
-    for (Rows rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
-                                     "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, prefix);
+    for (RowCursor rows = select_releases<", c.key FROM config c JOIN release ON release.id = c.release WHERE c.deleted = 0 "
+                                     "AND substr(c.key, 1, length(?1)) = ?1 ORDER BY c.key">(database, address_prefix);
          rows.next();) {
-      found.push_back(read_release(database, rows, rows.get_view(kReleaseColumnCount)));
+      found.push_back(read_release(database, rows, rows.get_string_view(kReleaseColumnCount)));
     }
     return found;
   });
 }
 
-Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop) {
-  auto verified = catch_sqlite_errors(file, [&]() -> Result<StateSummary> {
-    Database database(file, Database::OpenMode::write);
+Result<StateSummary> verify_state(const Path& state_file, const std::stop_token& stop) {
+  auto verified = catch_sqlite_errors(state_file, [&]() -> Result<StateSummary> {
+    Database database(state_file, Database::OpenMode::write);
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
-    TRYV(migrate(database, file));
+    TRYV(migrate_schema(database, state_file));
     TRYV(check_not_stopped(stop));
-    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_view(0) != "ok")
+    if (RowCursor rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_string_view(0) != "ok")
       return fail(errors::StateCheckFailed{.finding = rows.get_string(0)});
     std::uint64_t read = 0;
     for_each_release(database, [&](const Release&) {  // verifies the checksums of the contents
@@ -108,8 +108,8 @@ Result<StateSummary> verify_state(const Path& file, const std::stop_token& stop)
       return true;
     });
     StateSummary contents = read_summary(database);
-    if (read != contents.releases) {
-      return fail(errors::ReleasesWithoutConfig{.count = contents.releases - read, .all = contents.releases});
+    if (read != contents.release_count) {
+      return fail(errors::ReleasesWithoutConfig{.count = contents.release_count - read, .all = contents.release_count});
     }
     return contents;
   });

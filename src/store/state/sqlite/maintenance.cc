@@ -30,7 +30,7 @@ bool FileUsage::should_vacuum() const {
 
 Result<FileUsage> read_file_usage(const Path& file) {
   return catch_sqlite_errors(file, [&]() -> Result<FileUsage> {
-    const auto database = open_reader(file);
+    const auto database = open_read_connection(file);
     return query_file_usage(*database);
   });
 }

@@ -21,15 +21,15 @@ std::int64_t parse_migration_number(std::string_view file_name) {
 
 }  // namespace
 
-std::span<const Migration> migrations() {
+std::span<const SchemaMigration> schema_migrations() {
   return embedded::state_migrations;
 }
 
 std::int64_t latest_schema_version() {
-  return parse_migration_number(migrations().back().first);
+  return parse_migration_number(schema_migrations().back().first);
 }
 
-Result<> check_schema(Database& database, const Path& file, std::span<const Migration> steps) {
+Result<> check_schema_supported(Database& database, const Path& file, std::span<const SchemaMigration> steps) {
   const auto application = static_cast<std::int64_t>(database.query_uint("PRAGMA application_id"));
   const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
   const bool empty = database.query_uint("SELECT count(*) FROM sqlite_master") == 0;
@@ -42,8 +42,8 @@ Result<> check_schema(Database& database, const Path& file, std::span<const Migr
   return {};
 }
 
-Result<> migrate(Database& database, const Path& file, std::uint32_t supported_version, std::span<const Migration> steps) {
-  TRYV(check_schema(database, file, steps));
+Result<> migrate_schema(Database& database, const Path& file, std::uint32_t supported_command_version, std::span<const SchemaMigration> steps) {
+  TRYV(check_schema_supported(database, file, steps));
   const auto version = static_cast<std::int64_t>(database.query_uint("PRAGMA user_version"));
   for (const auto& [name, sql] : steps) {
     const std::int64_t number = parse_migration_number(name);
@@ -59,8 +59,8 @@ Result<> migrate(Database& database, const Path& file, std::uint32_t supported_v
     }
   }
   // A release can apply commands differently although it has the same schema.
-  if (const std::uint64_t used = database.query_uint("SELECT version FROM position"); used > supported_version) {
-    return fail(errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = supported_version});
+  if (const std::uint64_t used = database.query_uint("SELECT version FROM position"); used > supported_command_version) {
+    return fail(errors::StateCommandsTooNew{.file = file.string(), .version = used, .known = supported_command_version});
   }
   return {};
 }

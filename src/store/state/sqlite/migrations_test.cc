@@ -13,19 +13,19 @@
 namespace cc::state {
 namespace {
 
-constexpr Migration kAddsMotto{"9001_motto.sql", "ALTER TABLE environment ADD COLUMN motto TEXT NOT NULL DEFAULT 'a'"};
-constexpr Migration kExtendsMotto{"9002_longer.sql", "UPDATE environment SET motto = motto || 'b'"};
-constexpr Migration kFailsHalfway{"9002_broken.sql", "DELETE FROM environment; DELETE FROM no_such_table"};
+constexpr SchemaMigration kAddsMotto{"9001_motto.sql", "ALTER TABLE environment ADD COLUMN motto TEXT NOT NULL DEFAULT 'a'"};
+constexpr SchemaMigration kExtendsMotto{"9002_longer.sql", "UPDATE environment SET motto = motto || 'b'"};
+constexpr SchemaMigration kFailsHalfway{"9002_broken.sql", "DELETE FROM environment; DELETE FROM no_such_table"};
 
 class Migrations : public testing::Test {
  protected:
   // Opens the file as a version that has the steps of this one, and `more`.
-  Result<> open_with(const std::vector<Migration>& more) {
-    std::vector<Migration> steps(migrations().begin(), migrations().end());
+  Result<> open_with(const std::vector<SchemaMigration>& more) {
+    std::vector<SchemaMigration> steps(schema_migrations().begin(), schema_migrations().end());
     steps.insert(steps.end(), more.begin(), more.end());
     return catch_sqlite_errors(file, [&] {
       Database database(file, Database::OpenMode::write);
-      return migrate(database, file, kLatestCommandVersion, steps);
+      return migrate_schema(database, file, kLatestCommandVersion, steps);
     });
   }
   void create_with_one_environment() {
@@ -35,7 +35,7 @@ class Migrations : public testing::Test {
   void execute(const std::string& sql) { Database(file, Database::OpenMode::write).execute_script(sql); }
   std::string motto() {
     Database database(file, Database::OpenMode::write);
-    Rows rows = database.query("SELECT motto FROM environment");
+    RowCursor rows = database.query("SELECT motto FROM environment");
     return rows.next() ? rows.get_string(0) : "no row";
   }
 

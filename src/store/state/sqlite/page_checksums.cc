@@ -197,7 +197,7 @@ struct WalChecksum {
 
 }  // namespace
 
-const char* page_checksum_vfs() {
+const char* page_checksum_vfs_name() {
   static sqlite3_vfs vfs = [] {
     sqlite3_vfs copy = default_vfs();
     copy.szOsFile += static_cast<int>(sizeof(ChecksummedFile));

@@ -13,7 +13,7 @@ namespace cc::state {
 inline constexpr int kPageBytes = 4096, kReservedPageBytes = 16;
 
 // The name of the VFS, which the first call registers.
-const char* page_checksum_vfs();
+const char* page_checksum_vfs_name();
 
 // Whether a crash has left a write-ahead log that is damaged in a part that was already checkpointed. SQLite would
 // silently use the frames before the damage together with newer pages of the file. Damage in a later part only removes

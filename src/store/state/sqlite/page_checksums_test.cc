@@ -77,14 +77,14 @@ TEST_F(PageChecksums, DetectAPageInTheWrongPlace) {
 
 TEST_F(PageChecksums, DetectDamageInTheWriteAheadLogOfAnOpenState) {
   flip(wal_path(file), read_file(wal_path(file)).value().rfind(std::string(4000, 'x')));
-  EXPECT_EQ(state->checksum().error().code, Code::corruption);
+  EXPECT_EQ(state->compute_checksum().error().code, Code::corruption);
   EXPECT_THAT(reports, testing::Contains(testing::HasSubstr("state.db-wal")));
-  EXPECT_FALSE(state->begin_snapshot().value()->write(copy)) << "a snapshot must not give the page a new checksum";
+  EXPECT_FALSE(state->begin_snapshot().value()->write_to(copy)) << "a snapshot must not give the page a new checksum";
 }
 
 TEST_F(PageChecksums, KeepTheWriteAheadLogValidAfterACrash) {
   copy_files();
-  EXPECT_EQ(State::open(copy).value()->checksum().value(), checksum());
+  EXPECT_EQ(State::open(copy).value()->compute_checksum().value(), checksum());
 }
 
 TEST_F(PageChecksums, TakeAFrameWithoutItsTrailerAsAnIncompleteWrite) {
@@ -95,13 +95,13 @@ TEST_F(PageChecksums, TakeAFrameWithoutItsTrailerAsAnIncompleteWrite) {
   constexpr std::size_t kTrailer = kReservedPageBytes;
   wal.replace(wal.size() - kTrailer, kTrailer, std::string(kTrailer, '\0'));
   ASSERT_TRUE(write_file(wal_path(copy), wal));
-  EXPECT_EQ(State::open(copy).value()->checksum().value(), before);
+  EXPECT_EQ(State::open(copy).value()->compute_checksum().value(), before);
 }
 
 TEST_F(PageChecksums, SurviveACheckpointByAnotherProgram) {
   copy_files();
   SQLite::Database(copy.string(), SQLite::OPEN_READWRITE).exec("PRAGMA wal_checkpoint(TRUNCATE)");
-  EXPECT_EQ(State::open(copy).value()->checksum().value(), checksum());
+  EXPECT_EQ(State::open(copy).value()->compute_checksum().value(), checksum());
 }
 
 TEST_F(PageChecksums, CoverPagesThatWereWrittenTwiceOrFreedInOneTransaction) {
@@ -111,7 +111,7 @@ TEST_F(PageChecksums, CoverPagesThatWereWrittenTwiceOrFreedInOneTransaction) {
           "UPDATE t SET x = randomblob(600000); DROP TABLE t; COMMIT");
   copy_files();
   const auto recovered = State::open(copy).value();
-  EXPECT_TRUE(recovered->begin_snapshot().value()->write(directory.path() / "snapshot")) << "it reads all pages";
+  EXPECT_TRUE(recovered->begin_snapshot().value()->write_to(directory.path() / "snapshot")) << "it reads all pages";
   EXPECT_GT(std::filesystem::file_size(directory.path() / "snapshot"), 600'000u);
 }
 
@@ -130,7 +130,7 @@ TEST_F(PageChecksums, RefuseDamagedFramesOnlyIfTheyWereCheckpointed) {
   run_ok(commands.publish(kAddress, "lost", "text"));
   copy_files();
   flip(wal_path(copy), kWalHeader + 100);
-  EXPECT_EQ(State::open(copy).value()->checksum().value(), checkpointed);
+  EXPECT_EQ(State::open(copy).value()->compute_checksum().value(), checkpointed);
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ std::shared_mutex& state_file_mutex() {
   return mutex;
 }
 
-std::unique_ptr<Database> open_reader(const Path& file) {
+std::unique_ptr<Database> open_read_connection(const Path& file) {
   const std::shared_lock lock(state_file_mutex());
   auto database = std::make_unique<Database>(file, Database::OpenMode::read);
   // SQLite opens the -wal at the first query: run it while the lock is held.
@@ -58,7 +58,7 @@ std::unique_ptr<ReaderPool::Connection> ReaderPool::open() const {
   auto connection = std::make_unique<Connection>();
   // Before opening: if the file is replaced in between, the connection is only opened once more.
   connection->identity = read_file_identity(file_);
-  connection->database = open_reader(file_);
+  connection->database = open_read_connection(file_);
   return connection;
 }
 
@@ -66,12 +66,12 @@ ReaderPool::Lease ReaderPool::acquire(const Deadline& deadline) {
   std::unique_ptr<Connection> connection;
   {
     std::unique_lock lock(mutex_);
-    if (!released_.wait_for(lock, deadline.remaining(), [&] { return in_use_ < max_connections_; }))
+    if (!released_.wait_for(lock, deadline.remaining(), [&] { return in_use_count_ < max_connections_; }))
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
-    ++in_use_;
-    if (!idle_.empty()) {
-      connection = std::move(idle_.back());
-      idle_.pop_back();
+    ++in_use_count_;
+    if (!idle_connections_.empty()) {
+      connection = std::move(idle_connections_.back());
+      idle_connections_.pop_back();
     }
   }
   try {
@@ -88,14 +88,14 @@ ReaderPool::Lease ReaderPool::acquire(const Deadline& deadline) {
 void ReaderPool::release(std::unique_ptr<Connection> connection) {
   {
     const std::lock_guard lock(mutex_);
-    --in_use_;
-    if (connection) idle_.push_back(std::move(connection));
+    --in_use_count_;
+    if (connection) idle_connections_.push_back(std::move(connection));
   }
   released_.notify_one();
 }
 
-ReaderPool::Lease::Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& deadline)
-    : owner_(owner), connection_(std::move(connection)), deadline_(deadline) {
+ReaderPool::Lease::Lease(ReaderPool& pool, std::unique_ptr<Connection> connection, const Deadline& deadline)
+    : pool_(pool), connection_(std::move(connection)), deadline_(deadline) {
   sqlite3_progress_handler(connection_->database->handle(), kInstructionsPerCheck, should_interrupt, &deadline_);
 }
 
@@ -106,7 +106,7 @@ ReaderPool::Lease::~Lease() {
   } catch (const SQLite::Exception&) {
     connection_.reset();  // the next use opens a new one
   }
-  owner_.release(std::move(connection_));
+  pool_.release(std::move(connection_));
 }
 
 Database& ReaderPool::Lease::operator*() const {

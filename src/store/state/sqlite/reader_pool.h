@@ -19,7 +19,7 @@ namespace cc::state {
 std::shared_mutex& state_file_mutex();
 
 // Throws SQLite::Exception.
-std::unique_ptr<Database> open_reader(const Path& file);
+std::unique_ptr<Database> open_read_connection(const Path& file);
 
 // A small pool of read-only connections. Thread-safe.
 class ReaderPool {
@@ -45,13 +45,13 @@ class ReaderPool {
   std::size_t max_connections_;
   std::mutex mutex_;
   std::condition_variable released_;
-  std::vector<std::unique_ptr<Connection>> idle_;  // guarded by mutex_
-  std::size_t in_use_ = 0;                          // guarded by mutex_
+  std::vector<std::unique_ptr<Connection>> idle_connections_;  // guarded by mutex_
+  std::size_t in_use_count_ = 0;                          // guarded by mutex_
 };
 
 class ReaderPool::Lease {
  public:
-  Lease(ReaderPool& owner, std::unique_ptr<Connection> connection, const Deadline& deadline);
+  Lease(ReaderPool& pool, std::unique_ptr<Connection> connection, const Deadline& deadline);
   Lease(const Lease&) = delete;
   Lease& operator=(const Lease&) = delete;
   ~Lease();
@@ -59,7 +59,7 @@ class ReaderPool::Lease {
   Database* operator->() const { return &**this; }
 
  private:
-  ReaderPool& owner_;
+  ReaderPool& pool_;
   std::unique_ptr<Connection> connection_;
   Deadline deadline_;
 };

@@ -13,13 +13,13 @@ Result<> read_shard_rows(Database& database, const std::string& start, const Rel
   const bool any_gray = database.query("SELECT 1 FROM gray_history LIMIT 1").next();
   Release release;
   CompressedContentReader contents(database);
-  Rows rows = select_releases<
+  RowCursor rows = select_releases<
       ", c.key, c.created, c.flags FROM config c JOIN release ON release.id = c.release WHERE c.key >= ? ORDER BY "
       "c.key LIMIT ?">(database, start, ReleaseReader::kConfigsPerShard);
   while (rows.next()) {
-    read_release(contents, rows, rows.get_view(kReleaseColumnCount), release);
+    read_release(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
     release.create_revision = rows.get_uint(kReleaseColumnCount + 1);
-    release.flags = rows.get_uint(kReleaseColumnCount + 2);
+    release.consul_flags = rows.get_uint(kReleaseColumnCount + 2);
     release.gray_releases = any_gray ? load_gray_releases(database, release) : nullptr;
     TRYV(visitor(release, contents.cached_frame(rows.get_uint(kReleaseIdColumn))));
   }
@@ -31,43 +31,43 @@ Result<> read_shard_rows(Database& database, const std::string& start, const Rel
 ReleaseReader::ReleaseReader(Path file) : file_(std::move(file)) {}
 ReleaseReader::~ReleaseReader() = default;
 
-Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std::size_t connections) {
+Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std::size_t connection_count) {
   return catch_sqlite_errors(file, [&]() -> Result<std::unique_ptr<ReleaseReader>> {
     std::unique_ptr<ReleaseReader> reader(new ReleaseReader(file));
     do {
-      Database& database = *reader->idle_.emplace_back(open_reader(file));
+      Database& database = *reader->idle_connections_.emplace_back(open_read_connection(file));
       database.execute_script("BEGIN");
       static_cast<void>(database.query_uint("SELECT revision FROM position"));  // the first read chooses the state
-    } while (reader->idle_.size() < connections);
-    Database& database = *reader->idle_.front();
+    } while (reader->idle_connections_.size() < connection_count);
+    Database& database = *reader->idle_connections_.front();
     reader->config_count_ = database.query_uint("SELECT count(*) FROM config WHERE deleted = 0");
     for (;;) {
-      const std::string from = reader->shard_starts_.back();
-      Rows rows =
+      const std::string from = reader->shard_start_addresses_.back();
+      RowCursor rows =
           database.query("SELECT key FROM config WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ?", from, kConfigsPerShard);
       if (!rows.next()) return reader;
-      reader->shard_starts_.push_back(rows.get_string(0));
+      reader->shard_start_addresses_.push_back(rows.get_string(0));
     }
   });
 }
 
-Result<> ReleaseReader::read_shard(std::size_t shard, const ReleaseVisitor& visitor) {
+Result<> ReleaseReader::read_shard(std::size_t shard_index, const ReleaseVisitor& visitor) {
   std::unique_lock lock(mutex_);
-  released_.wait(lock, [this] { return !idle_.empty(); });
+  released_.wait(lock, [this] { return !idle_connections_.empty(); });
   const auto return_to_pool = [this](Database* database) {
     const std::lock_guard return_lock(mutex_);
-    idle_.emplace_back(database);
+    idle_connections_.emplace_back(database);
     released_.notify_one();
   };
-  const std::unique_ptr<Database, decltype(return_to_pool)> database(idle_.back().release(), return_to_pool);
-  idle_.pop_back();
+  const std::unique_ptr<Database, decltype(return_to_pool)> database(idle_connections_.back().release(), return_to_pool);
+  idle_connections_.pop_back();
   lock.unlock();
-  return catch_sqlite_errors(file_, [&] { return read_shard_rows(*database, shard_starts_.at(shard), visitor); });
+  return catch_sqlite_errors(file_, [&] { return read_shard_rows(*database, shard_start_addresses_.at(shard_index), visitor); });
 }
 
 Result<> ReleaseReader::read_all(const ReleaseVisitor& visitor) {
-  for (std::size_t shard = 0; shard < shard_starts_.size(); ++shard)
-    TRYV(read_shard(shard, visitor));
+  for (std::size_t shard_index = 0; shard_index < shard_start_addresses_.size(); ++shard_index)
+    TRYV(read_shard(shard_index, visitor));
   return {};
 }
 

@@ -23,30 +23,30 @@ class ReleaseReader {
  public:
   static constexpr std::size_t kConfigsPerShard = 256;  // about two milliseconds
 
-  // `connections`: so many parts can be read at once. requires: nothing is committed during this call
-  static Result<std::unique_ptr<ReleaseReader>> open(const Path& file, std::size_t connections);
+  // `connection_count`: so many parts can be read at once. requires: nothing is committed during this call
+  static Result<std::unique_ptr<ReleaseReader>> open(const Path& file, std::size_t connection_count);
   ~ReleaseReader();
 
   // A part has the keys from its own entry up to the next one. The first entry is "".
-  const std::vector<std::string>& shard_starts() const { return shard_starts_; }
+  const std::vector<std::string>& shard_start_addresses() const { return shard_start_addresses_; }
   std::size_t config_count() const { return config_count_; }  // without tombstones
 
-  // `release` is the same object each time, and its members may be moved. `frame`: the content as zstd_compress() makes
+  // `release` is the same object each time, and its members may be moved. `zstd_frame`: the content as zstd_compress() makes
   // it, if the state has it so; else empty.
-  using ReleaseVisitor = std::function<Result<>(Release& release, std::string_view frame)>;
+  using ReleaseVisitor = std::function<Result<>(Release& release, std::string_view zstd_frame)>;
   // Calls `visitor` in order of key, until it returns an error.
-  Result<> read_shard(std::size_t shard, const ReleaseVisitor& visitor);
+  Result<> read_shard(std::size_t shard_index, const ReleaseVisitor& visitor);
   Result<> read_all(const ReleaseVisitor& visitor);
 
  private:
   explicit ReleaseReader(Path file);
 
   const Path file_;
-  std::vector<std::string> shard_starts_{""};
+  std::vector<std::string> shard_start_addresses_{""};
   std::size_t config_count_ = 0;
   std::mutex mutex_;
   std::condition_variable released_;
-  std::vector<std::unique_ptr<Database>> idle_;  // guarded by mutex_
+  std::vector<std::unique_ptr<Database>> idle_connections_;  // guarded by mutex_
 };
 
 }  // namespace cc::state

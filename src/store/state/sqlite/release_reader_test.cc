@@ -17,9 +17,9 @@ TEST_F(ReleaseReaderTest, ReadsEachConfigOnceAsItWasWhenItWasOpened) {
   commit();
   const auto reader = state->open_release_reader(2).value();
   run_ok(commands.publish(name(kConfigs - 1), "new", "text"));
-  run_ok(commands.remove(name(0)));
+  run_ok(commands.delete_config(name(0)));
 
-  EXPECT_EQ(reader->shard_starts(), (std::vector<std::string>{"", name(kConfigs - 1)}));
+  EXPECT_EQ(reader->shard_start_addresses(), (std::vector<std::string>{"", name(kConfigs - 1)}));
   EXPECT_EQ(reader->config_count(), kConfigs);
   std::size_t next = 0;
   EXPECT_TRUE(reader->read_all([&](const Release& release, std::string_view) {

@@ -39,13 +39,13 @@ Result<> remove_database_files(const Path& file) {
 }
 
 // Opens it as a state: an invalid file must not replace the current one.
-Result<> verify(const Path& file, std::uint32_t supported_version, const std::stop_token& stop) {
+Result<> verify(const Path& file, std::uint32_t supported_command_version, const std::stop_token& stop) {
   auto verified = catch_sqlite_errors(file, [&]() -> Result<> {
     Database database(file, Database::OpenMode::write);
     const std::stop_callback end_query(stop, [&database] { sqlite3_interrupt(database.handle()); });
-    TRYV(migrate(database, file, supported_version));
+    TRYV(migrate_schema(database, file, supported_command_version));
     TRYV(check_not_stopped(stop));
-    if (Rows rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_view(0) != "ok")
+    if (RowCursor rows = database.query("PRAGMA integrity_check(1)"); !rows.next() || rows.get_string_view(0) != "ok")
       return fail(errors::StateSnapshotDamaged{});
     return {};
   });
@@ -55,28 +55,28 @@ Result<> verify(const Path& file, std::uint32_t supported_version, const std::st
 
 }  // namespace
 
-Result<> prepare_replacement(const Path& file, const Path& source, std::uint32_t supported_version,
+Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
                              const std::stop_token& stop) {
   const Path staged = incoming_path(file);
   TRYV(remove_database_files(staged));
-  auto result = copy_file(source, staged, 0600, stop);
-  if (result) result = verify(staged, supported_version, stop);  // closing it writes back and removes its -wal
+  auto result = copy_file(source_file, staged, 0600, stop);
+  if (result) result = verify(staged, supported_command_version, stop);  // closing it writes back and removes its -wal
   if (result) return move_file(staged, restored_path(file));
   std::ignore = remove_database_files(staged);  // the original error is returned
   return result;
 }
 
-Result<> commit_replacement(const Path& file) {
+Result<> commit_file_replacement(const Path& file) {
   const std::unique_lock lock(state_file_mutex());
   TRYV(remove_file(with_suffix(file, "-wal")));
   TRYV(remove_file(with_suffix(file, "-shm")));
   return move_file(restored_path(file), file);
 }
 
-Result<> recover_replacement(const Path& file) {
+Result<> recover_file_replacement(const Path& file) {
   std::error_code error;
   const bool decided = std::filesystem::exists(restored_path(file), error);
-  if (decided) TRYV(commit_replacement(file));
+  if (decided) TRYV(commit_file_replacement(file));
   if (std::filesystem::exists(incoming_path(file), error)) return remove_database_files(incoming_path(file));
   return {};
 }

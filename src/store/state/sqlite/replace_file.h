@@ -17,11 +17,11 @@ namespace cc::state {
 
 // Steps 1 and 2. corruption when the other file is not a valid state, unavailable once `stop` is requested: then
 // nothing has changed.
-Result<> prepare_replacement(const Path& file, const Path& source, std::uint32_t supported_version,
+Result<> prepare_file_replacement(const Path& file, const Path& source_file, std::uint32_t supported_command_version,
                              const std::stop_token& stop);
 // Steps 3 and 4. requires: no connection of this process writes to the file.
-Result<> commit_replacement(const Path& file);
+Result<> commit_file_replacement(const Path& file);
 // At start: completes or discards an interrupted replacement.
-Result<> recover_replacement(const Path& file);
+Result<> recover_file_replacement(const Path& file);
 
 }  // namespace cc::state

@@ -4,7 +4,7 @@
 
 #include "base/async/check_stop.h"
 #include "base/system/thread_priority.h"
-#include "store/state/apply/apply_cursor.h"
+#include "store/state/apply/apply_state.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/page_checksums.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -23,16 +23,16 @@ class SqliteSnapshot final : public State::Snapshot {
     bytes_ = database_->query_uint("PRAGMA page_count") * database_->query_uint("PRAGMA page_size");
   }
 
-  const Position& position() const override { return position_; }
+  const AppliedPosition& position() const override { return position_; }
   std::uint64_t size_bytes() const override { return bytes_; }
 
   // Copies page by page within the read transaction, so that later commits are not included.
-  Result<> write(const Path& file) override {
+  Result<> write_to(const Path& file) override {
     if (!database_) return fail(Code::internal, "the snapshot was written already");
     const auto source = std::move(database_);
     return catch_sqlite_errors(file, [&]() -> Result<> {
       SQLite::Database copy(file.string(), SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE | SQLite::OPEN_NOMUTEX, 0,
-                            page_checksum_vfs());
+                            page_checksum_vfs_name());
       copy.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");  // after a crash the file is not used
       sqlite3_backup* const backup = sqlite3_backup_init(copy.getHandle(), "main", source->handle(), "main");
       if (backup == nullptr) throw SQLite::Exception(copy.getHandle());
@@ -62,7 +62,7 @@ class SqliteSnapshot final : public State::Snapshot {
   Path file_;
   std::unique_ptr<Database> database_;  // null after it was written
   std::stop_token stop_;
-  Position position_;
+  AppliedPosition position_;
   std::uint64_t bytes_ = 0;
 };
 
@@ -70,7 +70,7 @@ class SqliteSnapshot final : public State::Snapshot {
 
 Result<std::unique_ptr<State::Snapshot>> open_snapshot(const Path& file, const std::stop_token& stop) {
   return catch_sqlite_errors(file, [&]() -> Result<std::unique_ptr<State::Snapshot>> {
-    return std::make_unique<SqliteSnapshot>(file, open_reader(file), stop);
+    return std::make_unique<SqliteSnapshot>(file, open_read_connection(file), stop);
   });
 }
 

@@ -21,7 +21,7 @@ class Snapshots : public StateTest {
   }
   Path written(State::Snapshot& held) {
     const Path to = elsewhere.path() / std::to_string(++snapshots_);
-    const auto done = held.write(to);
+    const auto done = held.write_to(to);
     EXPECT_TRUE(done) << done.error().message;
     return to;
   }
@@ -40,10 +40,10 @@ class Snapshots : public StateTest {
 TEST_F(Snapshots, ContainTheirPosition) {
   run_ok(commands.publish(kAddress, "a: 1\n"));
   const auto held = state->begin_snapshot().value();
-  const Position& reported = held->position();
-  const Position is = state->position();
+  const AppliedPosition& reported = held->position();
+  const AppliedPosition is = state->position();
   EXPECT_EQ(reported.applied_index, is.applied_index);
-  EXPECT_EQ(reported.applied_crc, is.applied_crc);
+  EXPECT_EQ(reported.last_command_crc, is.last_command_crc);
   EXPECT_EQ(reported.revision, is.revision);
   EXPECT_EQ(reported.cluster_id, is.cluster_id);
   EXPECT_EQ(held->size_bytes(), std::filesystem::file_size(written(*held)));
@@ -60,7 +60,7 @@ TEST_F(Snapshots, NeedNoCopyWhenTheStateIsSynced) {
   for (const char* suffix : {"", "-wal"})
     std::filesystem::copy(beside(suffix), elsewhere.path() / (std::string("state.db") + suffix));
   const auto other = State::open(elsewhere.path() / "state.db").value();
-  EXPECT_EQ(other->checksum().value(), checksum());
+  EXPECT_EQ(other->compute_checksum().value(), checksum());
 }
 
 TEST_F(Snapshots, RestoreAnotherNodeToTheSameState) {
@@ -68,14 +68,14 @@ TEST_F(Snapshots, RestoreAnotherNodeToTheSameState) {
   run_ok(commands.put_user("li"));
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(snapshot()));
-  EXPECT_EQ(other->checksum().value(), checksum());
+  EXPECT_EQ(other->compute_checksum().value(), checksum());
   EXPECT_EQ(other->position().applied_index, state->position().applied_index);
   EXPECT_EQ(other->position().cluster_id, state->position().cluster_id);
 
   const auto next = commands.publish(kAddress, "a: 2\n").SerializeAsString();
   ASSERT_TRUE(other->apply(++index_, next) && state->apply(index_, next));
   ASSERT_TRUE(other->commit() && state->commit());
-  EXPECT_EQ(other->checksum().value(), checksum());
+  EXPECT_EQ(other->compute_checksum().value(), checksum());
 }
 
 TEST_F(Snapshots, ContainWhatWasCommittedAtTheirStart) {
@@ -90,7 +90,7 @@ TEST_F(Snapshots, ContainWhatWasCommittedAtTheirStart) {
 
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(file));
-  EXPECT_EQ(other->checksum().value(), sum);
+  EXPECT_EQ(other->compute_checksum().value(), sum);
 }
 
 TEST_F(Snapshots, AreWrittenOnAnotherThreadWhileApplying) {
@@ -107,17 +107,17 @@ TEST_F(Snapshots, AreWrittenOnAnotherThreadWhileApplying) {
 
   auto other = State::open(elsewhere.path() / "state.db").value();
   ASSERT_TRUE(other->restore(file));
-  EXPECT_EQ(other->checksum().value(), sum);
+  EXPECT_EQ(other->compute_checksum().value(), sum);
 }
 
 TEST_F(Snapshots, AreWrittenOnce) {
   auto held = state->begin_snapshot().value();
   written(*held);
-  EXPECT_FALSE(held->write(elsewhere.path() / "again"));
+  EXPECT_FALSE(held->write_to(elsewhere.path() / "again"));
 }
 
 TEST_F(Snapshots, ReportWriteErrors) {
-  const auto error = state->begin_snapshot().value()->write(elsewhere.path() / "nowhere" / "file").error();
+  const auto error = state->begin_snapshot().value()->write_to(elsewhere.path() / "nowhere" / "file").error();
   EXPECT_EQ(error.code, Code::unavailable);
   EXPECT_THAT(error.message, HasSubstr("nowhere"));
 }
@@ -127,12 +127,12 @@ TEST_F(Snapshots, CanBeStopped) {
   const Path full = snapshot();
   std::stop_source stop;
   auto other = State::open(elsewhere.path() / "state.db", {}, stop.get_token()).value();
-  const std::string sum = other->checksum().value();
+  const std::string sum = other->compute_checksum().value();
   stop.request_stop();
   EXPECT_EQ(other->restore(full).error().code, Code::unavailable);
-  EXPECT_EQ(other->checksum().value(), sum);
+  EXPECT_EQ(other->compute_checksum().value(), sum);
   const auto held = open_snapshot(file, stop.get_token()).value();
-  EXPECT_EQ(held->write(elsewhere.path() / "half").error().code, Code::unavailable);
+  EXPECT_EQ(held->write_to(elsewhere.path() / "half").error().code, Code::unavailable);
 }
 
 TEST_F(Snapshots, CanOutliveARestore) {
@@ -161,7 +161,7 @@ TEST_F(Snapshots, ReplaceTheStateAlsoAfterReopening) {
   index_ = state->position().applied_index;
   EXPECT_EQ(run_ok(commands.publish(kAddress, "a: 2\n")).published(0).release_number(), 1);
   reopen();
-  EXPECT_EQ(release(kAddress)->content.unchecked_bytes(), "a: 2\n");
+  EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: 2\n");
   state.reset();
   EXPECT_FALSE(std::filesystem::exists(beside(".incoming")));
   EXPECT_FALSE(std::filesystem::exists(beside(".restored")));
@@ -256,15 +256,15 @@ TEST_F(Snapshots, KeepTheNewStateAfterACrashDuringTheReplacement) {
   {
     auto other = State::open(new_file).value();
     CommandFactory others;
-    ASSERT_TRUE(other->apply(1, others.initialize().SerializeAsString()));
+    ASSERT_TRUE(other->apply(1, others.initialize_cluster().SerializeAsString()));
     ASSERT_TRUE(other->apply(2, others.publish(kAddress, "a: new\n").SerializeAsString()));
     ASSERT_TRUE(other->commit());
-    sum = other->checksum().value();
+    sum = other->compute_checksum().value();
   }
   std::filesystem::copy_file(new_file, crashed.path() / "state.db.restored");
 
   const auto reopened = State::open(crashed.path() / "state.db").value();
-  EXPECT_EQ(reopened->checksum().value(), sum);
+  EXPECT_EQ(reopened->compute_checksum().value(), sum);
   EXPECT_FALSE(std::filesystem::exists(crashed.path() / "state.db.restored"));
 }
 
@@ -274,7 +274,7 @@ TEST_F(Snapshots, KeepTheNewStateAfterACrashThatLeftNoWal) {
   const TempDirectory crashed;
   std::filesystem::copy_file(file, crashed.path() / "state.db.restored");
   ASSERT_TRUE(write_file(crashed.path() / "state.db", std::string(8192, 'x')));  // any content
-  EXPECT_EQ(State::open(crashed.path() / "state.db").value()->checksum().value(), sum);
+  EXPECT_EQ(State::open(crashed.path() / "state.db").value()->compute_checksum().value(), sum);
 }
 
 }  // namespace

@@ -37,20 +37,20 @@ struct SqlBuffer {
 
 consteval SqlBuffer build_select(const auto& table, const auto&... suffix) {
   SqlBuffer sql;
-  table.for_each([&](const auto& col) { sql.append(sql.size == 0 ? "SELECT " : ", ", table.name, ".", col.name); });
+  table.for_each_column([&](const auto& col) { sql.append(sql.size == 0 ? "SELECT " : ", ", table.name, ".", col.name); });
   sql.append(suffix...);
   return sql;
 }
 
-consteval SqlBuffer build_replace(const auto& table, const auto&... extra) {
-  SqlBuffer names, marks, sql;
+consteval SqlBuffer build_replace(const auto& table, const auto&... extra_columns) {
+  SqlBuffer names, placeholders, sql;
   const auto add = [&](std::string_view name) {
     names.append(names.size == 0 ? "" : ", ", name);
-    marks.append(marks.size == 0 ? "?" : ", ?");
+    placeholders.append(placeholders.size == 0 ? "?" : ", ?");
   };
-  table.for_each([&](const auto& col) { add(col.name); });
-  (add(extra), ...);
-  sql.append("REPLACE INTO ", table.name, " (", names.text, ") VALUES (", marks.text, ")");
+  table.for_each_column([&](const auto& col) { add(col.name); });
+  (add(extra_columns), ...);
+  sql.append("REPLACE INTO ", table.name, " (", names.text, ") VALUES (", placeholders.text, ")");
   return sql;
 }
 
@@ -58,14 +58,14 @@ consteval SqlBuffer build_replace(const auto& table, const auto&... extra) {
 
 // "SELECT table.a, table.b" and then `Suffix`, which may begin with more columns.
 template <const auto& Table, SqlLiteral... Suffix>
-[[nodiscard]] Rows select_columns(Database& db, const auto&... values) {
+[[nodiscard]] RowCursor select_columns(Database& db, const auto&... values) {
   static constexpr detail::SqlBuffer kSql = detail::build_select(Table, Suffix.text...);
   return db.query(kSql.text, values...);
 }
 
 // "SELECT table.a, table.b FROM table " and then `Suffix`.
 template <const auto& Table, SqlLiteral Suffix>
-[[nodiscard]] Rows select_rows(Database& db, const auto&... values) {
+[[nodiscard]] RowCursor select_rows(Database& db, const auto&... values) {
   static constexpr detail::SqlBuffer kSql = detail::build_select(Table, " FROM ", Table.name, " ", Suffix.text);
   return db.query(kSql.text, values...);
 }
@@ -73,14 +73,14 @@ template <const auto& Table, SqlLiteral Suffix>
 // The first record that select_rows() finds.
 template <const auto& Table, SqlLiteral Suffix>
 auto find_row(Database& db, const auto&... values) {
-  Rows rows = select_rows<Table, Suffix>(db, values...);
+  RowCursor rows = select_rows<Table, Suffix>(db, values...);
   return rows.next() ? std::optional(Table.read(rows)) : std::nullopt;
 }
 
 // All records that select_rows() finds.
 template <const auto& Table, SqlLiteral Suffix>
 auto load_rows(Database& db, const auto&... values) {
-  Rows rows = select_rows<Table, Suffix>(db, values...);
+  RowCursor rows = select_rows<Table, Suffix>(db, values...);
   std::vector<decltype(Table.read(rows))> found;
   while (rows.next())
     found.push_back(Table.read(rows));
@@ -90,9 +90,9 @@ auto load_rows(Database& db, const auto&... values) {
 // Inserts the record, or replaces the row with its primary key. `ExtraColumns`: columns that are not in the table, such as a
 // content that lists do not read.
 template <const auto& Table, SqlLiteral... ExtraColumns>
-void put_row(Database& db, const auto& record, const auto&... extra) {
+void put_row(Database& db, const auto& record, const auto&... extra_values) {
   static constexpr detail::SqlBuffer kSql = detail::build_replace(Table, ExtraColumns.text...);
-  Table.with_values(record, [&](const auto&... values) { db.execute(kSql.text, values..., extra...); });
+  Table.with_column_values(record, [&](const auto&... values) { db.execute(kSql.text, values..., extra_values...); });
 }
 
 }  // namespace cc::state

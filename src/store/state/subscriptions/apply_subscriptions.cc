@@ -15,7 +15,7 @@ constexpr std::uint64_t kMaxStoredDeliveries = 300;  // for each subscription an
 
 // Not found after its scope was deleted, even if its last messages are not delivered yet.
 std::optional<Subscription> find_subscription(Database& db, const std::string& name) {
-  Rows rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription WHERE name = ? AND until = 0", name);
+  RowCursor rows = db.query("SELECT " CC_SUBSCRIPTION_COLUMNS " FROM subscription WHERE name = ? AND until = 0", name);
   if (!rows.next()) return std::nullopt;
   return read_subscription(db, rows);
 }
@@ -54,7 +54,7 @@ bool is_same(const Subscription& subscription, const log::PutSubscription& op) {
   return subscription.environment == op.environment() && subscription.application == op.application() &&
          join_events(subscription.events) == op.events() && to_string(subscription.receiver_type) == op.receiver_type() &&
          to_string(subscription.language) == op.language() && subscription.include_values == op.include_values() &&
-         subscription.address == op.url() && subscription.secret == op.secret();
+         subscription.receiver_address == op.url() && subscription.secret == op.secret();
 }
 
 Result<> validate_subscription(ApplyContext& context, const log::PutSubscription& op) {
@@ -70,7 +70,7 @@ Result<> validate_subscription(ApplyContext& context, const log::PutSubscription
 // Each scope has its own limit, so its administrators can use up only their own places.
 Result<> check_subscription_quota(ApplyContext& context, const log::PutSubscription& op) {
   const std::uint64_t max = op.application().empty() ? 1000 : 250;
-  Rows rows = context.db.query(
+  RowCursor rows = context.db.query(
       "SELECT count(*) FROM subscription WHERE environment = ? AND application = ? AND name <> ? AND until = 0",
       op.environment(), op.application(), op.name());
   if (!rows.next() || rows.get_uint(0) < max) return {};
@@ -114,19 +114,19 @@ void end_subscriptions(ApplyContext& context, const std::string& environment, co
   context.db.execute(
       "UPDATE subscription SET until = ?1, revision = ?2 WHERE until = 0 AND ((?3 <> '' AND environment = ?3) OR "
       "(?4 <> '' AND application = ?4))",
-      context.cursor.last_audit_id, context.revision(), environment, application);
+      context.apply_state.last_audit_id, context.ensure_revision(), environment, application);
 }
 
 Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
   const auto before = find_subscription(context.db, op.name());
-  context.set_action(before ? AuditAction::subscription_update : AuditAction::subscription_create, op.name());
+  context.set_audit_action(before ? AuditAction::subscription_update : AuditAction::subscription_create, op.name());
   if ((before ? before->revision : 0) != op.expected_revision())
     return context.reject_as_outdated(errors::SubscriptionWasChanged{.name = op.name()});
   TRYV(validate_subscription(context, op));
   TRYV(check_subscription_quota(context, op));
   context.outcome.set_created(!before);
   if (before && is_same(*before, op) && !before->paused) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
   const std::string after =
@@ -137,9 +137,9 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
         "UPDATE subscription SET environment = ?, application = ?, events = ?, form = ?, language = ?, shows_values = "
         "?, address = ?, secret = ?, revision = ? WHERE name = ?",
         op.environment(), op.application(), op.events(), op.receiver_type(), op.language(), op.include_values(),
-        Blob{op.url()}, Blob{op.secret()}, context.revision(), op.name());
+        Blob{op.url()}, Blob{op.secret()}, context.ensure_revision(), op.name());
     // The new scope can be beyond the permissions of the owner.
-    if (before->paused || before->address != op.url() || find_subscription(context.db, op.name())->paused)
+    if (before->paused || before->receiver_address != op.url() || find_subscription(context.db, op.name())->paused)
       context.db.execute("UPDATE subscription SET owner = ? WHERE name = ?", context.command.actor(), op.name());
     return {};
   }
@@ -147,13 +147,13 @@ Result<> apply(ApplyContext& context, const log::PutSubscription& op) {
   context.db.execute("INSERT INTO subscription VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 0, 0, 0, '', ?)",
                  op.name(), op.environment(), op.application(), op.events(), op.receiver_type(), op.language(),
                  op.include_values(), Blob{op.url()}, Blob{op.secret()}, context.command.actor(),
-                 context.command.time_ms(), context.revision(), context.revision(), context.cursor.last_audit_id,
+                 context.command.time_ms(), context.ensure_revision(), context.ensure_revision(), context.apply_state.last_audit_id,
                  context.command.actor());
   return {};
 }
 
 Result<> apply(ApplyContext& context, const log::DeleteSubscription& op) {
-  context.set_action(AuditAction::subscription_delete, op.name());
+  context.set_audit_action(AuditAction::subscription_delete, op.name());
   TRY(const Subscription before, require_subscription(context, op.name()));
   remove_subscription(context.db, op.name());
   context.audit_change(describe(before), "");
@@ -161,7 +161,7 @@ Result<> apply(ApplyContext& context, const log::DeleteSubscription& op) {
 }
 
 Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
-  context.set_action(AuditAction::subscription_retry, op.name());
+  context.set_audit_action(AuditAction::subscription_retry, op.name());
   TRY(const Subscription subscription, require_subscription(context, op.name()));
   for (const std::uint64_t first : op.deliveries()) {
     if (!context.db.query("SELECT 1 FROM delivery WHERE subscription = ? AND first = ?", op.name(), first).next()) {
@@ -176,13 +176,13 @@ Result<> apply(ApplyContext& context, const log::RetryDeliveries& op) {
     retried = context.db.execute("UPDATE delivery SET state = 'waiting' WHERE subscription = ? AND state = 'failed'",
                               op.name());
     // The leader sends the message that is failing now as soon as the revision of the subscription changes.
-    if (subscription.failure.attempts != 0) ++retried;
+    if (subscription.failure.attempt_count != 0) ++retried;
   }
   if (retried == 0) {
-    context.audit_unchanged();
+    context.audit_no_op();
     return {};
   }
-  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.revision(), op.name());
+  context.db.execute("UPDATE subscription SET revision = ? WHERE name = ?", context.ensure_revision(), op.name());
   context.audit_change("", to_json_string({{"deliveries", retried}}));
   return {};
 }

@@ -15,7 +15,7 @@ using testing::SizeIs;
 class Subscriptions : public StateTest {
  protected:
   log::Command put(const std::string& name, const std::string& environment = "", Revision after = 0) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& op = *command.mutable_put_subscription();
     op.set_name(name);
     op.set_environment(environment);
@@ -28,7 +28,7 @@ class Subscriptions : public StateTest {
   }
   log::Command record(const Subscription& target, std::uint64_t position,
                       std::initializer_list<std::pair<std::uint64_t, const char*>> deliveries = {}) {
-    auto command = commands.make();
+    auto command = commands.make_command();
     auto& progress = *command.mutable_record_deliveries()->add_progress();
     progress.set_subscription(target.name);
     progress.set_created_revision(target.create_revision);
@@ -42,9 +42,9 @@ class Subscriptions : public StateTest {
     return command;
   }
   Subscription only() const { return queries.list_subscriptions().value().at(0); }
-  std::vector<std::uint64_t> deliveries(std::optional<Delivery::State> which = {}) const {
+  std::vector<std::uint64_t> deliveries(std::optional<NotificationDelivery::State> which = {}) const {
     std::vector<std::uint64_t> ids;
-    for (const Delivery& entry : queries.list_deliveries("a", which, {.limit = 1000}).value().items)
+    for (const NotificationDelivery& entry : queries.list_deliveries("a", which, {.limit = 1000}).value().items)
       ids.push_back(entry.first_audit_id);
     return ids;
   }
@@ -54,9 +54,9 @@ TEST_F(Subscriptions, BeginWithTheNextEvent) {
   run_ok(commands.publish(kAddress, "a: 1"));
   run_ok(put("a"));
   const NotificationFeed feed(file, 1);
-  EXPECT_THAT(feed.read_changes(only().audit_position, 100, {}).value().records, IsEmpty());
+  EXPECT_THAT(feed.read_audit_batch(only().last_processed_audit_id, 100, {}).value().records, IsEmpty());
   run_ok(commands.publish(kAddress, "a: 2"));
-  const auto changes = feed.read_changes(only().audit_position, 100, {}).value();
+  const auto changes = feed.read_audit_batch(only().last_processed_audit_id, 100, {}).value();
   ASSERT_THAT(changes.records, SizeIs(1));
   EXPECT_EQ(changes.records[0].target, kAddress);
   const auto config = feed.get_config_change(kAddress, changes.records[0].revision, {}).value();
@@ -101,32 +101,32 @@ TEST_F(Subscriptions, AreLimitedForEachScope) {
 TEST_F(Subscriptions, IgnoreProgressOfAnEarlierSubscriptionWithTheSameName) {
   run_ok(put("a"));
   const Subscription before = only();
-  run_ok(record(before, before.audit_position + 5, {{3, "delivered"}, {4, "failed"}}));
-  EXPECT_EQ(only().audit_position, before.audit_position + 5);
+  run_ok(record(before, before.last_processed_audit_id + 5, {{3, "delivered"}, {4, "failed"}}));
+  EXPECT_EQ(only().last_processed_audit_id, before.last_processed_audit_id + 5);
   EXPECT_THAT(deliveries(), ElementsAre(4, 3));
-  EXPECT_THAT(deliveries(Delivery::State::failed), ElementsAre(4));
+  EXPECT_THAT(deliveries(NotificationDelivery::State::failed), ElementsAre(4));
 
-  auto remove = commands.make();
+  auto remove = commands.make_command();
   remove.mutable_delete_subscription()->set_name("a");
   run_ok(remove);
   run_ok(put("a"));
-  const std::uint64_t position = only().audit_position;
+  const std::uint64_t position = only().last_processed_audit_id;
   run_ok(record(before, position + 100, {{5, "delivered"}}));
-  EXPECT_EQ(only().audit_position, position);
+  EXPECT_EQ(only().last_processed_audit_id, position);
   EXPECT_THAT(deliveries(), IsEmpty());
 }
 
 TEST_F(Subscriptions, RetryFailedDeliveries) {
   run_ok(put("a"));
-  run_ok(record(only(), only().audit_position, {{3, "delivered"}, {4, "failed"}, {5, "failed"}}));
+  run_ok(record(only(), only().last_processed_audit_id, {{3, "delivered"}, {4, "failed"}, {5, "failed"}}));
   const NotificationFeed feed(file, 1);
-  const auto before = feed.generation({}).value();
-  auto retry = commands.make();
+  const auto before = feed.read_subscriptions_generation({}).value();
+  auto retry = commands.make_command();
   retry.mutable_retry_deliveries()->set_name("a");
   run_ok(retry);
   EXPECT_THAT(feed.list_pending_deliveries("a", {}).value(), SizeIs(2));
-  EXPECT_FALSE(feed.generation({}).value() == before);
-  retry = commands.make();
+  EXPECT_FALSE(feed.read_subscriptions_generation({}).value() == before);
+  retry = commands.make_command();
   retry.mutable_retry_deliveries()->set_name("a");
   retry.mutable_retry_deliveries()->add_deliveries(99);
   EXPECT_EQ(static_cast<Code>(run(retry).code() - 1), Code::not_found);
@@ -134,40 +134,40 @@ TEST_F(Subscriptions, RetryFailedDeliveries) {
 
 TEST_F(Subscriptions, ListAndRetryTheMessageThatIsFailingNow) {
   run_ok(put("a"));
-  const std::uint64_t position = only().audit_position, failing = position + 1;
+  const std::uint64_t position = only().last_processed_audit_id, failing = position + 1;
   auto refused = record(only(), position, {{failing, "waiting"}});
   refused.mutable_record_deliveries()->mutable_progress(0)->set_attempts(1);
   run_ok(refused);
-  EXPECT_THAT(deliveries(Delivery::State::waiting), ElementsAre(failing));
+  EXPECT_THAT(deliveries(NotificationDelivery::State::waiting), ElementsAre(failing));
 
   const NotificationFeed feed(file, 1);
   for (const bool by_id : {false, true}) {
-    const auto before = feed.generation({}).value();
-    auto retry = commands.make();
+    const auto before = feed.read_subscriptions_generation({}).value();
+    auto retry = commands.make_command();
     retry.mutable_retry_deliveries()->set_name("a");
     if (by_id) retry.mutable_retry_deliveries()->add_deliveries(failing);
     run_ok(retry);
-    EXPECT_FALSE(feed.generation({}).value() == before) << "the leader notices it";
+    EXPECT_FALSE(feed.read_subscriptions_generation({}).value() == before) << "the leader notices it";
   }
 
   run_ok(record(only(), failing, {{failing, "delivered"}}));
-  EXPECT_THAT(deliveries(Delivery::State::delivered), ElementsAre(failing));
+  EXPECT_THAT(deliveries(NotificationDelivery::State::delivered), ElementsAre(failing));
   run_ok(record(only(), failing, {{failing + 2, "waiting"}}));
   run_ok(record(only(), failing + 5));
-  EXPECT_THAT(deliveries(Delivery::State::waiting), IsEmpty()) << "it does not match the subscription any more";
+  EXPECT_THAT(deliveries(NotificationDelivery::State::waiting), IsEmpty()) << "it does not match the subscription any more";
 }
 
 TEST_F(Subscriptions, EndAfterReportingTheDeletionOfTheirPlace) {
   run_ok(put("a", "staging"));
-  auto remove = commands.make();
+  auto remove = commands.make_command();
   remove.mutable_delete_environment()->set_name("staging");
   run_ok(remove);
   EXPECT_THAT(queries.list_subscriptions().value(), IsEmpty());
   const NotificationFeed feed(file, 1);
   const auto ending = feed.list_subscriptions({}).value();
   ASSERT_THAT(ending, SizeIs(1));
-  EXPECT_EQ(ending[0].end_position, feed.latest_audit_id({}).value());
-  run_ok(record(ending[0], ending[0].end_position));
+  EXPECT_EQ(ending[0].final_audit_id, feed.read_latest_audit_id({}).value());
+  run_ok(record(ending[0], ending[0].final_audit_id));
   EXPECT_THAT(feed.list_subscriptions({}).value(), IsEmpty());
 }
 

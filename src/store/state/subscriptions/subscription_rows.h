@@ -17,41 +17,41 @@ namespace cc::state {
   ", " CC_SUBSCRIPTION_HAS_NO_OWNER
 #define CC_DELIVERY_COLUMNS "first, last, changes, action, target, state, time, attempts, status, took, answer"
 
-inline Subscription read_subscription(Database& database, const Rows& rows) {
+inline Subscription read_subscription(Database& database, const RowCursor& rows) {
   // The grants for a scope are deleted with it, but its subscriptions still report the deletion.
   const auto has_lost_permission = [&] {
     return rows.get_uint(14) == 0 &&
-           is_user_denied(database, rows.get_string(18), Permission::manage_applications, rows.get_view(1), rows.get_view(2));
+           is_user_denied(database, rows.get_string(18), Permission::manage_applications, rows.get_string_view(1), rows.get_string_view(2));
   };
   return {.name = rows.get_string(0),
           .environment = rows.get_string(1),
           .application = rows.get_string(2),
-          .events = CommaListCodec::parse(rows.get_view(3)),
-          .receiver_type = parse_receiver_type(rows.get_view(4)).value_or(ReceiverType::webhook),
-          .language = parse_language(rows.get_view(5)).value_or(Language::english),
+          .events = CommaListCodec::parse(rows.get_string_view(3)),
+          .receiver_type = parse_receiver_type(rows.get_string_view(4)).value_or(ReceiverType::webhook),
+          .language = parse_language(rows.get_string_view(5)).value_or(NotificationLanguage::english),
           .include_values = rows.get_bool(6),
-          .address = rows.get_string(7),
+          .receiver_address = rows.get_string(7),
           .secret = rows.get_string(8),
           .created_by = rows.get_string(9),
-          .created_at = rows.get_time(10),
+          .created_at = rows.get_timestamp(10),
           .revision = rows.get_uint(11),
           .create_revision = rows.get_uint(12),
-          .audit_position = rows.get_uint(13),
-          .end_position = rows.get_uint(14),
-          .failure = {.attempts = rows.get_uint(15), .since = rows.get_time(16), .reason = rows.get_string(17)},
+          .last_processed_audit_id = rows.get_uint(13),
+          .final_audit_id = rows.get_uint(14),
+          .failure = {.attempt_count = rows.get_uint(15), .first_failed_at = rows.get_timestamp(16), .reason = rows.get_string(17)},
           .paused = rows.get_bool(19) && (rows.get_bool(20) || has_lost_permission())};
 }
 
-inline Delivery read_delivery(const Rows& rows) {
+inline NotificationDelivery read_delivery(const RowCursor& rows) {
   return {.first_audit_id = rows.get_uint(0),
           .last_audit_id = rows.get_uint(1),
           .change_count = rows.get_uint(2),
           .action = rows.get_string(3),
           .target = rows.get_string(4),
-          .state = parse_delivery_state(rows.get_view(5)).value_or(Delivery::State::failed),
-          .time = rows.get_time(6),
-          .attempts = rows.get_uint(7),
-          .status = static_cast<unsigned>(rows.get_uint(8)),
+          .state = parse_delivery_state(rows.get_string_view(5)).value_or(NotificationDelivery::State::failed),
+          .time = rows.get_timestamp(6),
+          .attempt_count = rows.get_uint(7),
+          .status_code = static_cast<unsigned>(rows.get_uint(8)),
           .duration = std::chrono::milliseconds(rows.get_uint(9)),
           .response = rows.get_string(10)};
 }

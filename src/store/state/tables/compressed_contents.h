@@ -18,19 +18,19 @@ namespace cc::state {
 constexpr std::uint64_t kMaxDeltaChainLength = 31;
 
 // Whether its content belongs into this table. A secret is never compressed: the size would tell something about it.
-bool is_compressible(std::uint64_t size, bool secret);
+bool is_compressible(std::uint64_t size_bytes, bool secret);
 // Nor is a content with encrypted values: a rotation finds and replaces them in the table `release`.
 bool should_compress(std::string_view content, bool secret);
 
-// Adds the content of the release `id`.
-// `previous_id`: the release before it in the same config, if that may have a row. It becomes a difference if that is
+// Adds the content of the release `release_id`.
+// `previous_release_id`: the release before it in the same config, if that may have a row. It becomes a difference if that is
 // smaller.
-void add_compressed_content(Database& db, std::uint64_t id, std::string_view content,
-                            std::optional<std::uint64_t> previous_id);
+void add_compressed_content(Database& db, std::uint64_t release_id, std::string_view content,
+                            std::optional<std::uint64_t> previous_release_id);
 
-// Deletes the content of the release `id`, if it has a row. All other contents stay readable.
+// Deletes the content of the release `release_id`, if it has a row. All other contents stay readable.
 // requires: the release is still in its table
-void delete_compressed_content(Database& db, std::uint64_t id);
+void delete_compressed_content(Database& db, std::uint64_t release_id);
 
 // Remembers the last content, so that going through the versions of a config from the newest takes one step each.
 // Use it within one transaction.
@@ -40,14 +40,14 @@ class CompressedContentReader {
 
   // Null if a row is missing or cannot be decompressed. Damage can also give wrong bytes: compare them with the
   // checksum of the release. Valid until the next call.
-  const std::string* read(std::uint64_t id);
+  const std::string* read(std::uint64_t release_id);
   // The frame of that content, if it has just been read and is compressed alone; else empty.
-  std::string_view cached_frame(std::uint64_t id) const { return id == last_id_ ? last_frame_ : std::string_view(); }
+  std::string_view cached_frame(std::uint64_t release_id) const { return release_id == last_id_ ? last_frame_ : std::string_view(); }
 
  private:
   Database& db_;
   std::uint64_t last_id_ = 0;
-  std::optional<std::string> last_;
+  std::optional<std::string> last_content_;
   std::string last_frame_;
 };
 

@@ -23,7 +23,7 @@ std::string make_settings(std::size_t lines, std::uint64_t seed = 1) {
 
 class StoredHistory : public StateTest {
  protected:
-  explicit StoredHistory(Options options = {}) : StateTest(options) {}
+  explicit StoredHistory(StateOptions options = {}) : StateTest(options) {}
 
   static std::string make_content(ReleaseNumber release_number) { return make_settings(200) + fmt::format("release={}\n", release_number); }
   void publish_versions(ReleaseNumber count) {
@@ -32,7 +32,7 @@ class StoredHistory : public StateTest {
     commit();
   }
   void purge(std::uint64_t id) {
-    log::Command command = commands.make();
+    log::Command command = commands.make_command();
     command.mutable_purge_history()->add_releases(id);
     run_ok(command);
   }
@@ -109,7 +109,7 @@ TEST_F(StoredHistory, HasTheSameChecksumWithOtherCompressedBytes) {
 
 TEST_F(StoredHistory, SearchFindsTextInCompressedContents) {
   publish_versions(2);
-  EXPECT_THAT(queries.list_configs({.text = "release=2", .search_in = ConfigFilter::SearchTarget::content}, {.limit = 10}, {}).value().items,
+  EXPECT_THAT(queries.list_configs({.search_text = "release=2", .search_target = ConfigFilter::SearchTarget::content}, {.limit = 10}, {}).value().items,
               testing::SizeIs(1));
 }
 
@@ -146,7 +146,7 @@ class RandomHistory : public StoredHistory, public testing::WithParamInterface<u
   void change(const std::string& name, History& history) {
     const RetainedRelease latest = history.empty() ? RetainedRelease{.deleted = true} : history.rbegin()->second;
     if (!latest.deleted && chance(2))
-      return add(commands.remove(name), history, {.secret = latest.secret, .deleted = true});
+      return add(commands.delete_config(name), history, {.secret = latest.secret, .deleted = true});
     if (!history.empty() && chance(15)) {
       const auto [id, old] = pick_random(history);
       if (chance(50)) {
@@ -168,7 +168,7 @@ class RandomHistory : public StoredHistory, public testing::WithParamInterface<u
   void continue_from_a_snapshot() {
     const Path copy = directory.path() / fmt::format("snapshot{}", index_);
     const std::string before = checksum();
-    ASSERT_TRUE(state->begin_snapshot().value()->write(copy));
+    ASSERT_TRUE(state->begin_snapshot().value()->write_to(copy));
     ASSERT_TRUE(verify_state(copy));
     ASSERT_TRUE(state->restore(copy));
     EXPECT_EQ(checksum(), before);
@@ -184,7 +184,7 @@ class RandomHistory : public StoredHistory, public testing::WithParamInterface<u
         ASSERT_TRUE(found) << found.error().message;
         ASSERT_EQ((*found)->content.unchecked_bytes(), retained.content);
       }
-      EXPECT_EQ(release(name)->content.unchecked_bytes(), history.rbegin()->second.content);
+      EXPECT_EQ(find_release(name)->content.unchecked_bytes(), history.rbegin()->second.content);
     }
     EXPECT_EQ(number("SELECT count(*) FROM release"), all);
     EXPECT_EQ(number("SELECT count(*) FROM compressed_content"), compressed) << "nothing deleted, nothing secret";

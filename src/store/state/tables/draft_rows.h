@@ -12,9 +12,9 @@ namespace cc::state {
 
 // Without the content.
 inline constexpr auto kDraftTable = make_table<Draft, 1>(
-    "draft", column("key", &Draft::address), column("format", &Draft::format), column("size", &Draft::size),
+    "draft", column("key", &Draft::address), column("format", &Draft::format), column("size", &Draft::size_bytes),
     column("base_version", &Draft::base_release), column("revision", &Draft::revision), column("md5", &Draft::md5),
-    column("author", &Draft::author), column("time", &Draft::time), column("secret", &Draft::secret));
+    column("author", &Draft::author), column("time", &Draft::saved_at), column("secret", &Draft::secret));
 
 // Finds a draft with its content.
 std::optional<Draft> find_draft(Database& database, const std::string& address);
@@ -25,15 +25,15 @@ void discard_draft(ApplyContext& context, const Draft& draft);
 // A draft that was checked and can be saved.
 struct PlannedDraft {
   ConfigAddress address;
-  std::optional<Draft> before;
+  std::optional<Draft> previous_draft;
   Draft draft;
 };
 // Checks a draft without changing anything. `secret`: it makes its config secret.
 Result<PlannedDraft> plan_draft(ApplyContext& context, const log::SaveDraft& op, bool secret);
 // Saves the draft, and adds it to the outcome. Writes an audit record only for a new application or cluster.
 void store_draft(ApplyContext& context, PlannedDraft& planned);
-// The fields `before` and `after` of audit records. `before` is "" if there was no draft.
-std::string describe_old_draft(const ApplyContext& context, const PlannedDraft& planned);
-std::string describe_new_draft(const ApplyContext& context, const PlannedDraft& planned);
+// The fields `previous_draft` and `after` of audit records. `previous_draft` is "" if there was no draft.
+std::string old_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned);
+std::string new_draft_to_audit_json(const ApplyContext& context, const PlannedDraft& planned);
 
 }  // namespace cc::state

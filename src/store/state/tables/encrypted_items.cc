@@ -74,7 +74,7 @@ std::string_view find_guard_in_cell(std::string_view cell) {
 }
 
 // `rows`: of EncryptedColumn::select.
-EncryptedItem read_encrypted_item(ItemKind kind, const Rows& rows) {
+EncryptedItem read_encrypted_item(ItemKind kind, const RowCursor& rows) {
   EncryptedItem item{.kind = kind,
                      .key = rows.get_string(0),
                      .name = rows.get_string(1),
@@ -135,7 +135,7 @@ Result<> visit_encrypted_items(Database& db, const std::function<Result<>(Encryp
   for (const EncryptedColumn& stored : kEncryptedColumns) {
     SQLite::Statement select =
         db.prepare(fmt::format("SELECT * FROM ({}) WHERE {}", stored.select, stored.is_document ? document_filter : "1"));
-    for (Rows rows(select); rows.next();) {
+    for (RowCursor rows(select); rows.next();) {
       EncryptedItem item = read_encrypted_item(stored.kind, rows);
       if (stored.is_document || is_encrypted(item.bytes)) TRYV(visitor(item));
     }
@@ -143,7 +143,7 @@ Result<> visit_encrypted_items(Database& db, const std::function<Result<>(Encryp
   return {};
 }
 
-void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view old_sha256) {
+void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view expected_sha256) {
   const auto stored = std::ranges::find(kEncryptedColumns, item.kind, &EncryptedColumn::kind);
   if (stored == kEncryptedColumns.end()) return;
   std::string cell;
@@ -151,11 +151,11 @@ void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string
     SQLite::Statement select =
         db.prepare(fmt::format("SELECT * FROM ({}) WHERE key = ?1 AND name = ?2 AND number = ?3", stored->select));
     bind_item(select, item);
-    Rows rows(select);
+    RowCursor rows(select);
     if (!rows.next()) return;
     const std::string bytes = read_encrypted_item(item.kind, rows).bytes;
-    if (sha256(bytes) != old_sha256 || bytes.size() != item.bytes.size()) return;
-    cell = replace_in_cell(item, rows.get_view(3));
+    if (sha256(bytes) != expected_sha256 || bytes.size() != item.bytes.size()) return;
+    cell = replace_in_cell(item, rows.get_string_view(3));
   }
   const std::string checksum = sha256_hex(cell);
   SQLite::Statement update = db.prepare(std::string(stored->update));
@@ -166,7 +166,7 @@ void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string
   update.exec();
   if (item.kind == ItemKind::proposed_content) update_proposed_content_md5(db, item);
   if (item.kind == ItemKind::release)
-    db.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key, to_hex(old_sha256));
+    db.execute("UPDATE imported SET sha256 = ? WHERE key = ? AND sha256 = ?", checksum, item.key, to_hex(expected_sha256));
 }
 
 }  // namespace cc::state

@@ -15,7 +15,7 @@ namespace cc::state {
 Result<> visit_encrypted_items(Database& db, const std::function<Result<>(EncryptedItem&)>& visitor);
 
 // Stores the bytes of the item, and their checksums where these are kept. Does nothing unless the stored bytes have the
-// SHA-256 `old_sha256`, and the same length.
-void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view old_sha256);
+// SHA-256 `expected_sha256`, and the same length.
+void replace_encrypted_item(Database& db, const EncryptedItem& item, std::string_view expected_sha256);
 
 }  // namespace cc::state

@@ -16,9 +16,9 @@ std::vector<Environment> load_environments(Database& db);
 std::vector<Application> load_applications(Database& db);
 std::optional<Application> find_application(Database& db, const std::string& name);
 // Calls `visitor` for the applications after this name, until it returns false.
-void for_each_application(Database& db, const std::string& after, const std::function<bool(Application)>& visitor);
+void for_each_application(Database& db, const std::string& after_name, const std::function<bool(Application)>& visitor);
 
 // "" is any environment or application.
-std::vector<Cluster> find_clusters(Database& db, const std::string& environment, const std::string& application);
+std::vector<Cluster> load_clusters(Database& db, const std::string& environment, const std::string& application);
 
 }  // namespace cc::state

@@ -9,10 +9,10 @@
 
 namespace cc::state {
 
-std::vector<Grant> read_grant_rows(Rows rows) {
+std::vector<Grant> read_grant_rows(RowCursor rows) {
   std::vector<Grant> grants;
   while (rows.next()) {
-    const auto role = parse_role(rows.get_view(0));
+    const auto role = parse_role(rows.get_string_view(0));
     if (!role) continue;
     grants.push_back(
         {.role = *role, .scope = {.environment = rows.get_string(1), .application = rows.get_string(2), .team = rows.get_string(3)}});
@@ -21,11 +21,11 @@ std::vector<Grant> read_grant_rows(Rows rows) {
 }
 
 std::optional<User> find_enabled_user(Database& database, const std::string& name) {
-  Rows rows = database.query("SELECT group_names FROM user WHERE name = ? AND disabled = 0", name);
+  RowCursor rows = database.query("SELECT group_names FROM user WHERE name = ? AND disabled = 0", name);
   if (!rows.next()) return std::nullopt;
   User user;
   user.name = name;
-  user.groups = LineListCodec::parse(rows.get_view(0));
+  user.groups = LineListCodec::parse(rows.get_string_view(0));
   user.grants = read_grant_rows(
       database.query("SELECT role, environment, application, team FROM role_grant WHERE user = ?", name));
   return user;
@@ -39,19 +39,19 @@ std::vector<Grant> load_effective_grants(Database& database, const std::string& 
 }
 
 bool is_granted(Database& database, const std::vector<Grant>& grants, Permission permission,
-                std::string_view environment, std::string_view application, std::string_view config) {
+                std::string_view environment, std::string_view application, std::string_view config_name) {
   const auto covers = [](const std::string& scope, std::string_view name) { return scope.empty() || scope == name; };
   const auto covers_team = [&](const std::string& team) {
     if (team.empty()) return true;
     const std::optional<Application> found = find_application(database, std::string(application));
     if (!found) return false;
-    const auto owner = found->config_teams.find(std::string(config));
+    const auto owner = found->config_teams.find(std::string(config_name));
     return found->team == team ||
            (applies_to_owned_configs(permission) && owner != found->config_teams.end() && owner->second == team);
   };
   // The owners of a shared config read it without a grant for its application.
   if (permission == Permission::reveal && !is_granted(database, grants, Permission::read, environment, application) &&
-      !is_granted(database, grants, Permission::read_draft, environment, application, config))
+      !is_granted(database, grants, Permission::read_draft, environment, application, config_name))
     return false;
   return std::ranges::any_of(grants, [&](const Grant& grant) {
     return role_allows(grant.role, permission) && covers(grant.scope.environment, environment) &&

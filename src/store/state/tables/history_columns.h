@@ -12,10 +12,10 @@ inline constexpr auto kReleaseTable = make_table<ReleaseInfo, 1>(
     column("deleted", &ReleaseInfo::deleted), column("format", &ReleaseInfo::format),
     column("secret", &ReleaseInfo::secret), column("md5", &ReleaseInfo::md5), column("sha256", &ReleaseInfo::sha256),
     column("author", &ReleaseInfo::author), column("comment", &ReleaseInfo::comment),
-    column("time", &ReleaseInfo::time), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
-    column("size", &ReleaseInfo::size), column("draft_author", &ReleaseInfo::draft_author),
-    column("warnings", &ReleaseInfo::warnings), column("change_request", &ReleaseInfo::change_request),
-    column("emergency", &ReleaseInfo::emergency_reason), column("source", &ReleaseInfo::source),
+    column("time", &ReleaseInfo::published_at), column("rolled_back_from", &ReleaseInfo::rolled_back_from),
+    column("size", &ReleaseInfo::size_bytes), column("draft_author", &ReleaseInfo::draft_author),
+    column("warnings", &ReleaseInfo::warnings_json), column("change_request", &ReleaseInfo::change_request_id),
+    column("emergency", &ReleaseInfo::emergency_reason), column("source", &ReleaseInfo::source_json),
     column("declared_type", &ReleaseInfo::declared_type),
     column("encrypted_data_key", &ReleaseInfo::encrypted_data_key));
 
@@ -25,8 +25,8 @@ inline constexpr auto kAuditTable =
                              column("actor", &AuditRecord::actor), column("address", &AuditRecord::client_ip),
                              column("request_id", &AuditRecord::request_id), column("action", &AuditRecord::action),
                              column("target", &AuditRecord::target), column("outcome", &AuditRecord::outcome),
-                             column("message", &AuditRecord::message), column("before", &AuditRecord::before),
-                             column("after", &AuditRecord::after), column("revision", &AuditRecord::revision),
-                             column("count", &AuditRecord::count), column("node", &AuditRecord::node));
+                             column("message", &AuditRecord::message), column("before", &AuditRecord::before_json),
+                             column("after", &AuditRecord::after_json), column("revision", &AuditRecord::revision),
+                             column("count", &AuditRecord::attempt_count), column("node", &AuditRecord::node));
 
 }  // namespace cc::state

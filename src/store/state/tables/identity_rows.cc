@@ -14,7 +14,7 @@ namespace cc::state {
 namespace {
 
 struct RoleCodec {
-  static void read(const Rows& rows, int index, Role& value) { value = parse_role(rows.get_view(index)).value_or(Role::viewer); }
+  static void read(const RowCursor& rows, int index, Role& value) { value = parse_role(rows.get_string_view(index)).value_or(Role::viewer); }
 };
 
 // Without `grants`.
@@ -48,15 +48,15 @@ std::vector<AccessKey> mark_paused_keys(Database& database, std::vector<AccessKe
     };
     // A creator without a row has no permissions to lose: the keys of a deleted user were revoked.
     key.paused =
-        is_missing_key_permission(key, is_missing) && database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
+        is_missing_key_creation_permission(key, is_missing) && database.query("SELECT 1 FROM user WHERE name = ?", key.created_by).next();
   }
   return keys;
 }
 
 #define CC_GRANT_COLUMNS "SELECT role, environment, application, team, user FROM role_grant "
 
-Result<> add_grant(const Rows& rows, User& user) {
-  TRY(const Role role, parse_role(rows.get_view(0)));
+Result<> add_grant(const RowCursor& rows, User& user) {
+  TRY(const Role role, parse_role(rows.get_string_view(0)));
   user.grants.push_back({role, {rows.get_string(1), rows.get_string(2), rows.get_string(3)}});
   return {};
 }
@@ -68,7 +68,7 @@ Result<std::vector<User>> load_users(Database& database) {
   std::unordered_map<std::string, std::size_t> index_by_name;
   for (std::size_t i = 0; i < users.size(); ++i)
     index_by_name.emplace(users[i].name, i);
-  Rows grants = database.query(CC_GRANT_COLUMNS "ORDER BY user, role, environment, application, team");
+  RowCursor grants = database.query(CC_GRANT_COLUMNS "ORDER BY user, role, environment, application, team");
   while (grants.next()) {
     if (const auto user = index_by_name.find(grants.get_string(4)); user != index_by_name.end()) TRYV(add_grant(grants, users[user->second]));
   }
@@ -80,7 +80,7 @@ Result<std::vector<User>> load_users(Database& database, std::span<const std::st
   for (const std::string& name : names) {
     auto user = find_row<kUserTable, "WHERE name = ?">(database, name);
     if (!user) continue;
-    Rows grants = database.query(CC_GRANT_COLUMNS "WHERE user = ? ORDER BY role, environment, application, team", name);
+    RowCursor grants = database.query(CC_GRANT_COLUMNS "WHERE user = ? ORDER BY role, environment, application, team", name);
     while (grants.next())
       TRYV(add_grant(grants, *user));
     users.push_back(*std::move(user));
@@ -99,14 +99,14 @@ std::vector<AccessKey> load_access_keys(Database& database, std::span<const std:
 
 std::vector<RevokedToken> load_revoked_tokens(Database& database) {
   std::vector<RevokedToken> tokens;
-  for (Rows rows = database.query("SELECT id, expires FROM revoked_token ORDER BY id"); rows.next();)
-    tokens.push_back({rows.get_string(0), rows.get_time(1)});
+  for (RowCursor rows = database.query("SELECT id, expires FROM revoked_token ORDER BY id"); rows.next();)
+    tokens.push_back({rows.get_string(0), rows.get_timestamp(1)});
   return tokens;
 }
 
 std::vector<std::string> load_token_keys(Database& database) {
   std::vector<std::string> keys;
-  for (Rows rows = database.query("SELECT public_key FROM token_key ORDER BY public_key"); rows.next();)
+  for (RowCursor rows = database.query("SELECT public_key FROM token_key ORDER BY public_key"); rows.next();)
     keys.push_back(rows.get_string(0));
   return keys;
 }

@@ -9,8 +9,8 @@ class Database;
 
 struct MappingChange {
   Revision revision = 0;
-  Timestamp time{};
-  Mapping before{};  // its target is empty if there was none
+  Timestamp changed_at{};
+  Mapping previous_mapping{};  // its target is empty if there was none
 };
 
 NameMappings load_mappings(Database& database);

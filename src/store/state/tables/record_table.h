@@ -28,10 +28,10 @@ namespace cc::state {
 // A codec says how a member is stored: read() sets it from a column, write() returns a value for Database::run().
 // This one is for texts, numbers, flags, times and formats. An absent value is NULL.
 struct PlainCodec {
-  static void read(const auto& rows, int index, std::string& value) { value = rows.get_view(index); }
-  static void read(const auto& rows, int index, Timestamp& value) { value = rows.get_time(index); }
+  static void read(const auto& rows, int index, std::string& value) { value = rows.get_string_view(index); }
+  static void read(const auto& rows, int index, Timestamp& value) { value = rows.get_timestamp(index); }
   static void read(const auto& rows, int index, Format& value) {
-    value = parse_format(rows.get_view(index)).value_or(Format::text);
+    value = parse_format(rows.get_string_view(index)).value_or(Format::text);
   }
   template <std::integral Number>
   static void read(const auto& rows, int index, Number& value) {
@@ -63,7 +63,7 @@ struct ListCodec {
     const auto parts = split(text, Separator);
     return {parts.begin(), parts.end()};
   }
-  static void read(const auto& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_view(index)); }
+  static void read(const auto& rows, int index, std::vector<std::string>& value) { value = parse(rows.get_string_view(index)); }
   static std::string write(const std::vector<std::string>& value) {
     return fmt::to_string(fmt::join(value, std::string(1, Separator)));
   }
@@ -87,17 +87,17 @@ struct RecordTable {
   static constexpr int kColumnCount = sizeof...(Columns);
 
   // Calls `visitor` with each column, in order.
-  constexpr void for_each(auto visitor) const {
+  constexpr void for_each_column(auto visitor) const {
     std::apply([&](const auto&... col) { (visitor(col), ...); }, columns);
   }
   // Calls `callback` once, with the values of all columns. They are valid only during the call.
-  void with_values(const Record& record, auto callback) const {
+  void with_column_values(const Record& record, auto callback) const {
     std::apply([&](const auto&... col) { callback(col.write(record.*col.member)...); }, columns);
   }
   // Reads the first kColumnCount columns of the current row.
   void read(const auto& rows, Record& record) const {
     int index = 0;
-    for_each([&](const auto& col) { col.read(rows, index++, record.*col.member); });
+    for_each_column([&](const auto& col) { col.read(rows, index++, record.*col.member); });
   }
   Record read(const auto& rows) const {
     Record record;
@@ -108,10 +108,10 @@ struct RecordTable {
   std::string_view name;
   std::tuple<Columns...> columns;
 };
-// `OmittedMembers`: the number of members that are not in this table.
-template <class Record, std::size_t OmittedMembers = 0, class... Columns>
+// `OmittedMemberCount`: the number of members that are not in this table.
+template <class Record, std::size_t OmittedMemberCount = 0, class... Columns>
 constexpr RecordTable<Record, Columns...> make_table(std::string_view name, Columns... columns) {
-  static_assert(boost::pfr::tuple_size_v<Record> == sizeof...(Columns) + OmittedMembers,
+  static_assert(boost::pfr::tuple_size_v<Record> == sizeof...(Columns) + OmittedMemberCount,
                 "each member of the record needs a column, here and in sql/");
   return {name, {columns...}};
 }

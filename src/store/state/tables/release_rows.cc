@@ -37,9 +37,9 @@ std::string describe_release(const auto& release, std::string_view format, std::
 // As far as the archive has them.
 void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, ReleaseNumber last) {
   std::vector<std::uint64_t> ids;
-  for (Rows rows =
+  for (RowCursor rows =
            context.db.query("SELECT id FROM release WHERE config = ? AND version <= ? AND id <= ? ORDER BY version",
-                            config_id, last, context.cursor.archived.max_purgeable_release_id());
+                            config_id, last, context.apply_state.archive_progress.max_purgeable_release_id());
        rows.next();)
     ids.push_back(rows.get_uint(0));
   for (const std::uint64_t id : ids)
@@ -49,15 +49,15 @@ void delete_releases_up_to(ApplyContext& context, std::uint64_t config_id, Relea
 }  // namespace
 
 std::optional<LatestRelease> find_latest_release(ApplyContext& context, const std::string& address) {
-  if (const LatestRelease* known = context.cursor.latest_releases.find(address)) return *known;
-  Rows rows = context.db.query(
+  if (const LatestRelease* known = context.apply_state.latest_releases.find(address)) return *known;
+  RowCursor rows = context.db.query(
       "SELECT c.number, c.version, c.deleted, r.revision, r.format, r.md5, r.sha256, r.size, r.secret, c.created, "
       "c.flags, c.release, r.declared_type, r.encrypted_data_key FROM config c "
       "JOIN release r ON r.id = c.release WHERE c.key = ?",
       address);
   if (!rows.next()) return std::nullopt;
   LatestRelease current{.config_id = rows.get_uint(0),
-                        .id = rows.get_uint(11),
+                        .release_id = rows.get_uint(11),
                         .number = rows.get_uint(1),
                         .revision = rows.get_uint(3),
                         .created_revision = rows.get_uint(9),
@@ -70,28 +70,28 @@ std::optional<LatestRelease> find_latest_release(ApplyContext& context, const st
                         .flags = rows.get_uint(10),
                         .declared_type = rows.get_string(12),
                         .encrypted_data_key = rows.get_string(13)};
-  context.cursor.latest_releases.put(address, current);
+  context.apply_state.latest_releases.put(address, current);
   return current;
 }
 
-std::shared_ptr<Release> read_release(Database& db, const Rows& rows, std::string_view address) {
+std::shared_ptr<Release> read_release(Database& db, const RowCursor& rows, std::string_view address) {
   auto release = std::make_shared<Release>();
-  CompressedContentReader contents(db);
-  read_release(contents, rows, address, *release);
+  CompressedContentReader content_reader(db);
+  read_release(content_reader, rows, address, *release);
   return release;
 }
 
-void read_release(CompressedContentReader& contents, const Rows& rows, std::string_view address, Release& release) {
-  const AddressParts parts = split_address(address);
+void read_release(CompressedContentReader& content_reader, const RowCursor& rows, std::string_view address, Release& release) {
+  const ConfigAddressParts parts = split_config_address(address);
   release.address.environment = parts.environment;
   release.address.application = parts.application;
   release.address.cluster = parts.cluster;
   release.address.name = parts.name;
   release.address_text = address;
   kReleaseTable.read(rows, release);
-  release.content = rows.get_view(decltype(kReleaseTable)::kColumnCount);
-  if (release.content.empty() && release.size != 0) {
-    if (const std::string* const content = contents.read(rows.get_uint(kReleaseIdColumn))) release.content = *content;
+  release.content = rows.get_string_view(decltype(kReleaseTable)::kColumnCount);
+  if (release.content.empty() && release.size_bytes != 0) {
+    if (const std::string* const content = content_reader.read(rows.get_uint(kReleaseIdColumn))) release.content = *content;
   }
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   // SQLite detects only damage to its own structure.
@@ -105,47 +105,47 @@ void read_release(CompressedContentReader& contents, const Rows& rows, std::stri
 void for_each_release(Database& db, const std::function<bool(const Release&)>& visitor) {
   CompressedContentReader contents(db);
   Release release;
-  Rows rows = select_releases<
+  RowCursor rows = select_releases<
       ", c.key FROM release CROSS JOIN config c ON c.number = release.config "
       "ORDER BY release.config DESC, release.version DESC, release.id DESC">(db);
   while (rows.next()) {
-    read_release(contents, rows, rows.get_view(kReleaseColumnCount), release);
+    read_release(contents, rows, rows.get_string_view(kReleaseColumnCount), release);
     if (!visitor(release)) return;
   }
 }
 
-ReleaseRef first_release_in_revision(Database& db, std::uint64_t config_id, ReleaseRef last, Revision revision) {
-  Rows rows = db.query(
+ReleaseRef find_first_release_in_revision(Database& db, std::uint64_t config_id, ReleaseRef last_release, Revision revision) {
+  RowCursor rows = db.query(
       "SELECT id, version, revision FROM release WHERE config = ? AND version < ? ORDER BY version DESC, id DESC",
-      config_id, last.release_number);
+      config_id, last_release.release_number);
   while (rows.next() && rows.get_uint(2) == revision)
-    last = {.id = rows.get_uint(0), .release_number = rows.get_uint(1)};
-  return last;
+    last_release = {.id = rows.get_uint(0), .release_number = rows.get_uint(1)};
+  return last_release;
 }
 
-bool is_history_only(Database& db, std::uint64_t id) {
+bool is_history_only_release(Database& db, std::uint64_t release_id) {
   return db
       .query(
           "SELECT 1 FROM release this JOIN release next ON next.config = this.config AND next.version = this.version + "
           "1 AND next.revision = this.revision WHERE this.id = ?",
-          id)
+          release_id)
       .next();
 }
 
-void delete_old_release(Database& db, std::uint64_t id) {
+void delete_old_release(Database& db, std::uint64_t release_id) {
   Revision revision = 0;
   std::string address;
-  if (Rows rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
+  if (RowCursor rows = db.query("SELECT r.revision, c.key FROM release r JOIN config c ON c.number = r.config "
                            "WHERE r.id = ? AND c.release <> r.id",
-                           id);
+                           release_id);
       rows.next()) {
     revision = rows.get_uint(0);
     address = rows.get_string(1);
   }
   if (revision == 0) return;
-  delete_compressed_content(db, id);
-  db.execute("DELETE FROM release WHERE id = ?", id);
-  purge_release_change(db, id, revision);
+  delete_compressed_content(db, release_id);
+  db.execute("DELETE FROM release WHERE id = ?", release_id);
+  purge_release_from_change_log(db, release_id, revision);
   purge_gray_periods(db, address, revision + 1);
 }
 
@@ -156,59 +156,59 @@ Release make_empty_release(const log::ConfigAddress& address) {
   return release;
 }
 
-std::string resolve_declared_type(const std::optional<LatestRelease>& before, const Release& release) {
+std::string resolve_declared_type(const std::optional<LatestRelease>& previous_release, const Release& release) {
   const std::string_view format = to_string(release.format);
-  const bool inherits = is_live(before) && (before->declared_type == kApolloDeclaredType ||
-                                              (release.declared_type.empty() && before->format == format));
-  if (inherits) return before->declared_type;
+  const bool inherits = is_published(previous_release) && (previous_release->declared_type == kApolloDeclaredType ||
+                                              (release.declared_type.empty() && previous_release->format == format));
+  if (inherits) return previous_release->declared_type;
   return release.declared_type == format ? "" : release.declared_type;
 }
 
-std::uint64_t store_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release& release,
+std::uint64_t write_release_rows(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release& release,
                             std::optional<std::uint64_t> flags, const Authorship& authorship) {
-  const std::uint64_t id = ++context.cursor.last_release_id;
-  const std::uint64_t config_id = before ? before->config_id : id;
-  const ReleaseNumber last = before ? before->number : 0;
-  release.number = release.deleted ? last : std::max(last, context.cursor.floors.release_number) + 1;
-  release.revision = context.revision();
+  const std::uint64_t id = ++context.apply_state.last_release_id;
+  const std::uint64_t config_id = previous_release ? previous_release->config_id : id;
+  const ReleaseNumber last = previous_release ? previous_release->number : 0;
+  release.number = release.deleted ? last : std::max(last, context.apply_state.sequence_floors.release_number) + 1;
+  release.revision = context.ensure_revision();
   release.etag = fmt::format(FMT_COMPILE("\"{}\""), release.revision);
   release.author = authorship.author;
-  release.time = authorship.time;
-  release.size = release.content.size();
-  release.change_request = context.review ? context.review->number : 0;
+  release.published_at = authorship.time;
+  release.size_bytes = release.content.size();
+  release.change_request_id = context.review ? context.review->number : 0;
   release.emergency_reason = context.command.emergency_reason();
   if (!release.deleted) {
-    release.create_revision = is_live(before) ? before->created_revision : release.revision;
-    release.flags = flags.value_or(is_live(before) ? before->flags : 0);
-    release.declared_type = resolve_declared_type(before, release);
+    release.create_revision = is_published(previous_release) ? previous_release->created_revision : release.revision;
+    release.consul_flags = flags.value_or(is_published(previous_release) ? previous_release->flags : 0);
+    release.declared_type = resolve_declared_type(previous_release, release);
   }
 
   const std::string format(to_string(release.format));
   const bool compressed = should_compress(release.content.unchecked_bytes(), release.secret);
-  kReleaseTable.with_values(release, [&](const auto&... values) {
+  kReleaseTable.with_column_values(release, [&](const auto&... values) {
     context.db.defer_insert("release",
                             {id, config_id, values..., compressed ? Blob{} : Blob{release.content.unchecked_bytes()}});
   });
   if (compressed) {
-    const bool follows_compressed = before && is_compressible(before->size, before->secret);
+    const bool follows_compressed = previous_release && is_compressible(previous_release->size, previous_release->secret);
     add_compressed_content(context.db, id, release.content.unchecked_bytes(),
-                           follows_compressed ? std::optional(before->id) : std::nullopt);
+                           follows_compressed ? std::optional(previous_release->release_id) : std::nullopt);
   }
-  if (before) {
+  if (previous_release) {
     context.db.defer_update(
         "config", "UPDATE config SET version = ?, deleted = ?, release = ?, created = ?, flags = ? WHERE key = ?",
-        release.address_text, {release.number, release.deleted, id, release.create_revision, release.flags});
+        release.address_text, {release.number, release.deleted, id, release.create_revision, release.consul_flags});
   } else {
     context.db.execute("INSERT INTO config VALUES (?, ?, ?, ?, ?, ?, ?)", release.address_text, config_id, release.number,
-                   release.deleted, id, release.create_revision, release.flags);
+                   release.deleted, id, release.create_revision, release.consul_flags);
   }
 
   // Versions that a restore has skipped do not count.
-  if (release.number > context.cursor.floors.release_number + context.options.max_releases_per_config)
+  if (release.number > context.apply_state.sequence_floors.release_number + context.options.max_releases_per_config)
     delete_releases_up_to(context, config_id, release.number - context.options.max_releases_per_config);
 
-  context.cursor.latest_releases.put(release.address_text, {.config_id = config_id,
-                                                .id = id,
+  context.apply_state.latest_releases.put(release.address_text, {.config_id = config_id,
+                                                .release_id = id,
                                                 .number = release.number,
                                                 .revision = release.revision,
                                                 .created_revision = release.create_revision,
@@ -218,43 +218,43 @@ std::uint64_t store_release(ApplyContext& context, const std::optional<LatestRel
                                                 .md5 = release.md5,
                                                 .sha256 = release.sha256,
                                                 .size = release.content.size(),
-                                                .flags = release.flags,
+                                                .flags = release.consul_flags,
                                                 .declared_type = release.declared_type,
                                                 .encrypted_data_key = release.encrypted_data_key});
   return id;
 }
 
-void add_release(ApplyContext& context, const std::optional<LatestRelease>& before, Release release,
+void add_release(ApplyContext& context, const std::optional<LatestRelease>& previous_release, Release release,
                  std::optional<std::uint64_t> flags, Revision promoted_content_id, const std::optional<Authorship>& authorship) {
   const std::uint64_t id =
-      store_release(context, before, release, flags, authorship.value_or(Authorship{context.author(), context.now()}));
+      write_release_rows(context, previous_release, release, flags, authorship.value_or(Authorship{context.author(), context.now()}));
   add_release_to_change_log(context, release, id);
-  if (context.cursor.gray_addresses.contains(release.address_text)) release.gray_releases = update_gray_releases(context, release, promoted_content_id);
+  if (context.apply_state.gray_addresses.contains(release.address_text)) release.gray_releases = update_gray_releases(context, release, promoted_content_id);
 
   log::PublishResult& published = *context.outcome.add_published();
   published.set_address(release.address_text);
   published.set_release_number(release.number);
-  published.set_is_first_release(!before);
+  published.set_is_first_release(!previous_release);
   published.set_revision(release.revision);
   published.set_md5(release.md5);
   published.set_sha256(release.sha256);
   published.set_format(std::string(to_string(release.format)));
   published.set_size(release.content.size());
-  context.cursor.changes.events.push_back(
+  context.apply_state.pending_changes.events.push_back(
       {.revision = release.revision, .release = std::make_shared<const Release>(std::move(release))});
 }
 
-bool is_live(const std::optional<LatestRelease>& current) {
+bool is_published(const std::optional<LatestRelease>& current) {
   return current && !current->deleted;
 }
 
-std::string describe(const std::optional<LatestRelease>& current) {
-  return is_live(current) ? describe_release(*current, current->format, current->size, {}) : "";
+std::string to_audit_json(const std::optional<LatestRelease>& current) {
+  return is_published(current) ? describe_release(*current, current->format, current->size, {}) : "";
 }
 
-std::string describe(const Release& release) {
+std::string to_audit_json(const Release& release) {
   if (release.deleted) return "";
-  return mark_encrypted_values(
+  return add_encrypted_values_flag(
       describe_release(release, to_string(release.format), release.content.size(), release.rolled_back_from),
       release.content.unchecked_bytes());
 }

@@ -14,22 +14,22 @@
 namespace cc::state {
 
 struct FreezesCodec {
-  struct Bytes {
+  struct OwnedBlob {
     operator Blob() const { return {bytes}; }
     std::string bytes;
   };
-  static void read(const Rows& rows, int index, std::vector<Freeze>& value) { value = decode_freezes(rows.get_view(index)); }
-  static Bytes write(const std::vector<Freeze>& value) { return {encode_freezes(value)}; }
+  static void read(const RowCursor& rows, int index, std::vector<FreezeWindow>& value) { value = decode_freezes(rows.get_string_view(index)); }
+  static OwnedBlob write(const std::vector<FreezeWindow>& value) { return {encode_freezes(value)}; }
 };
 
 struct RequiredStepsCodec {
-  static std::optional<RequiredSteps> parse(std::string_view text) {
+  static std::optional<RequiredRolloutSteps> parse(std::string_view text) {
     const auto steps = parse_gray_steps(text);
     if (text.empty() || !steps) return std::nullopt;
-    return RequiredSteps::from_gray_steps(*steps);
+    return RequiredRolloutSteps::from_gray_steps(*steps);
   }
-  static void read(const Rows& rows, int index, std::optional<RequiredSteps>& value) { value = parse(rows.get_view(index)); }
-  static std::string write(const std::optional<RequiredSteps>& value) {
+  static void read(const RowCursor& rows, int index, std::optional<RequiredRolloutSteps>& value) { value = parse(rows.get_string_view(index)); }
+  static std::string write(const std::optional<RequiredRolloutSteps>& value) {
     return value ? serialize(value->to_gray_steps()) : "";
   }
 };

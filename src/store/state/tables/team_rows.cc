@@ -21,10 +21,10 @@ std::vector<Grant> load_team_grants(Database& database, const std::string& team)
 }
 
 void fill_team_details(Database& database, Team& team) {
-  for (Rows rows = database.query(
+  for (RowCursor rows = database.query(
            "SELECT is_group, name, admin FROM team_member WHERE team = ? ORDER BY is_group, name", team.name);
        rows.next();) {
-    (rows.get_bool(0) ? team.groups : team.members).push_back({.name = rows.get_string(1), .admin = rows.get_bool(2)});
+    (rows.get_bool(0) ? team.groups : team.members).push_back({.name = rows.get_string(1), .is_admin = rows.get_bool(2)});
   }
   team.grants = load_team_grants(database, team.name);
   team.rules = load_team_rules(database, team.name);
@@ -52,10 +52,10 @@ std::vector<TeamRules> load_team_rules(Database& database, const std::string& te
 std::vector<Team> load_user_teams(Database& database, const User& user) {
   std::map<std::string, Team> found;
   const auto add = [&](bool is_group, const std::string& name) {
-    Rows rows = database.query("SELECT team, admin FROM team_member WHERE is_group = ? AND name = ?", is_group, name);
+    RowCursor rows = database.query("SELECT team, admin FROM team_member WHERE is_group = ? AND name = ?", is_group, name);
     while (rows.next()) {
       Team& team = found[rows.get_string(0)];
-      (is_group ? team.groups : team.members).push_back({.name = name, .admin = rows.get_bool(1)});
+      (is_group ? team.groups : team.members).push_back({.name = name, .is_admin = rows.get_bool(1)});
     }
   };
   add(false, user.name);

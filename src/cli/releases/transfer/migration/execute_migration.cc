@@ -75,10 +75,10 @@ void select_configs(MigrationContext& context, EnvironmentMigration& environment
 Result<> load_target_environment(Session& session, EnvironmentMigration& environment) {
   TRY(const auto configs, session.list_all(contract::kListConfigs, {{environment.name}}));
   for (const contract::ConfigInfo& config : configs)
-    environment.target_md5s.emplace(config.address, config.md5);
+    environment.target_md5_by_address.emplace(config.address, config.md5);
   TRY(const auto imported, session.list_all(contract::kListMigratedConfigs, {environment.name}));
   for (const MigratedConfig& config : imported)
-    environment.imported.emplace(config.address, config);
+    environment.migrated_by_address.emplace(config.address, config);
   return {};
 }
 
@@ -110,7 +110,7 @@ class Migrator {
   }
 
   Result<> print_addresses() const {
-    Table table(translate_headers({"SOURCE", "CONFIG"}));
+    TextTable table(translate_headers({"SOURCE", "CONFIG"}));
     boost::json::array configs;
     for (const auto& [name, environment] : environments_) {
       for (const importers::SourceConfig& config : environment.source.configs) {
@@ -127,9 +127,9 @@ class Migrator {
   // An application is locked before its configs come.
   Result<> execute() {
     for (const auto& [name, environment] : environments_) {
-      const EnvironmentChange created{.name = environment.name, .description = environment.description};
+      const EnvironmentUpdate created{.name = environment.name, .description = environment.description};
       TRY(const bool exists, context_.ensure_exists("environment/" + environment.name, existing_.contains(environment.name),
-                                         context_.bind_request(contract::kPutEnvironment, created)));
+                                         context_.make_request_action(contract::kPutEnvironment, created)));
       if (!exists) {
         return fail(Code::not_found, tr("the environment {} is missing here: remove it from `to` in the plan, "
                                                 "or restore everything that was deleted with --force",
@@ -167,7 +167,7 @@ Result<VerificationReport> verify_plan(const MigrationContext& context, const im
     if (!planned.admin_service_url.empty()) source.options.verify_server_url = planned.config_service_url;
     source.source = {.kind = context.plan.kind,
                     .options = importers::make_source_options(context.plan, name, credentials),
-                    .exclude = context.plan.exclude};
+                    .exclude_patterns = context.plan.exclude};
   }
   return verify_migration(context.session, sources, left_behind);
 }
@@ -194,8 +194,8 @@ Result<int> execute_migration(Session& session, ImportOptions options) {
   if (!parsed) return usage_error(std::move(parsed).error());
   TRYV(validate_migration_options(session, options));
   importers::MigrationPlan& plan = *parsed;
-  plan.exclude.insert(plan.exclude.end(), options.source.exclude.begin(), options.source.exclude.end());
-  options.source.product = plan.product();
+  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(), options.source.exclude_patterns.end());
+  options.source.product = plan.product_name();
   options.source.shared_application = plan.shared_application;
   if (options.source.user.empty()) options.source.user = plan.user;
   importers::SourceOptions credentials{.url = plan.server_url, .target = make_import_target(session, {})};

@@ -60,8 +60,8 @@ Result<> MappingMigrator::check_conflicts(const EnvironmentMigration& environmen
     address.application = current_.resolve_nacos_application(importers::nacos_group(config), importers::nacos_data_id(config));
     if (address.application == config.application) continue;
     const std::string address_text = address.to_string();
-    const auto imported = environment.imported.find(address_text);
-    if (imported == environment.imported.end() ? environment.target_md5s.contains(address_text) : imported->second.modified_locally) {
+    const auto imported = environment.migrated_by_address.find(address_text);
+    if (imported == environment.migrated_by_address.end() ? environment.target_md5_by_address.contains(address_text) : imported->second.modified_locally) {
       return fail(Code::conflict, tr("{} was changed here, and the plan would give its clients the old "
                                              "server's content in {}. Map it to {} in the plan, or add --force",
                                              escape_for_terminal(address_text), escape_for_terminal(config.application), escape_for_terminal(address.application)));
@@ -74,7 +74,7 @@ Result<> MappingMigrator::apply() {
   ProgressBar progress(tr("mappings"), changes_.size());
   for (const auto& [desired, current_target] : changes_) {
     if (desired.target != current_target) {
-      if (Result<> sent = send(desired); !sent) return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
+      if (Result<> sent = put_mapping(desired); !sent) return fail(std::move(sent).error().with_context(escape_for_terminal(desired.name)));
       ++context_.report.other_change_count;
     }
     TRYV(context_.marks.set(mapping_mark(desired), desired.target));
@@ -84,11 +84,11 @@ Result<> MappingMigrator::apply() {
   return {};
 }
 
-Result<> MappingMigrator::send(const Mapping& mapping) {
+Result<> MappingMigrator::put_mapping(const Mapping& mapping) {
   Session& session = context_.session;
   if (mapping.target.empty()) {
     TRYV(session.confirm(tr("delete the mapping {} {}", to_string(mapping.kind), escape_for_terminal(mapping.name))));
-    return context_.bind_request(contract::kDeleteMapping, {mapping.kind, mapping.name})();
+    return context_.make_request_action(contract::kDeleteMapping, {mapping.kind, mapping.name})();
   }
   http::ClientRequest dry_run = api_client::make_request(contract::kPutMapping, mapping);
   dry_run.target += "?dry_run=true";
@@ -98,7 +98,7 @@ Result<> MappingMigrator::send(const Mapping& mapping) {
     TRYV(session.confirm(tr("map {} to {}, although instances read {}", escape_for_terminal(mapping.name),
                                     escape_for_terminal(mapping.target), escape_for_terminal(result.preview.impacts.front().address))));
   }
-  return context_.bind_request(contract::kPutMapping, mapping)();
+  return context_.make_request_action(contract::kPutMapping, mapping)();
 }
 
 }  // namespace cc::cli

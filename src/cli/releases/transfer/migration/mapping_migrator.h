@@ -25,7 +25,7 @@ class MappingMigrator {
     Mapping desired;  // an empty target: it is deleted
     std::string current_target;
   };
-  Result<> send(const Mapping& mapping);
+  Result<> put_mapping(const Mapping& mapping);
 
   MigrationContext& context_;
   NameMappings current_, planned_;

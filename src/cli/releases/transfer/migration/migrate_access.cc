@@ -25,10 +25,10 @@ std::string claim_mark(const std::string& kind, const std::string& name) {
 // Whether it has configs that did not come from the old server. An empty `application`: all.
 bool has_local_configs(const EnvironmentMigration& environment, const std::string& application) {
   const std::string prefix = environment.name + "/" + (application.empty() ? "" : application + "/");
-  for (auto it = environment.target_md5s.lower_bound(prefix);
-       it != environment.target_md5s.end() && it->first.starts_with(prefix); ++it) {
-    const auto imported = environment.imported.find(it->first);
-    if (imported == environment.imported.end() || !is_same_source(imported->second.source, environment.source.source_id))
+  for (auto it = environment.target_md5_by_address.lower_bound(prefix);
+       it != environment.target_md5_by_address.end() && it->first.starts_with(prefix); ++it) {
+    const auto imported = environment.migrated_by_address.find(it->first);
+    if (imported == environment.migrated_by_address.end() || !is_same_migration_source(imported->second.source, environment.source.source_id))
       return true;
   }
   return false;
@@ -123,14 +123,14 @@ Result<> migrate_applications(MigrationContext& context, const NameSet& teams) {
           .insert(name);
       continue;
     }
-    TRY(const bool exists, context.ensure_exists(mark, existing.contains(name), context.bind_request(contract::kPutApplication, {.name = name})));
+    TRY(const bool exists, context.ensure_exists(mark, existing.contains(name), context.make_request_action(contract::kPutApplication, {.name = name})));
     if (!exists) continue;
     const Application& current = context.applications.emplace(name, existing[name]).first->second;
     TRYV(context.reconcile(mark + "/description", planned.description, current.description,
-                   context.bind_request(contract::kPutApplication, {.name = name, .description = planned.description})));
+                   context.make_request_action(contract::kPutApplication, {.name = name, .description = planned.description})));
     if (planned.team.empty() || teams.contains(planned.team))
       TRYV(context.reconcile(mark + "/team", planned.team, current.team,
-                     context.bind_request(contract::kPutApplication, {.name = name, .team = planned.team})));
+                     context.make_request_action(contract::kPutApplication, {.name = name, .team = planned.team})));
   }
   return {};
 }
@@ -145,12 +145,12 @@ Result<> migrate_members(MigrationContext& context, const Team& team, const Name
     }
   }
   for (const TeamMember& member : team.members)
-    existing[member.name] = member.admin ? "admin" : "member";
+    existing[member.name] = member.is_admin ? "admin" : "member";
   for (const auto& [user, current] : existing) {
     const std::string desired = planned.admins.contains(user) ? "admin" : planned.members.contains(user) ? "member" : "";
     if (!desired.empty() && !users.contains(user)) continue;
     TRYV(context.reconcile(fmt::format("team/{}/member/{}", team.name, user), desired, current,
-                   context.bind_request(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
+                   context.make_request_action(desired.empty() ? contract::kRemoveTeamMember : contract::kAddTeamMember,
                           {.team = {team.name}, .user = user, .admin = desired == "admin"})));
   }
   return {};
@@ -174,14 +174,14 @@ Result<> migrate_roles(MigrationContext& context, const Team& team, const NameSe
     const auto target = environments.find(environment);
     if (target == environments.end()) continue;
     const auto change = [&]() -> Result<> {
-      if (!desired.contains(grant)) return context.bind_request(contract::kRevokeTeamRole, {{team.name}, grant})();
+      if (!desired.contains(grant)) return context.make_request_action(contract::kRevokeTeamRole, {{team.name}, grant})();
       if (application.empty() && scope_team.empty() && has_local_configs(target->second, "")) {
         return fail(Code::conflict,
                     tr("these roles would also cover the other configs of the environment. List their "
                                "applications in the plan, or if that is intended: config-center team grant TEAM ROLE "
                                "--environment NAME --all-applications"));
       }
-      return context.bind_request(contract::kGrantTeamRole, {{team.name}, grant})();
+      return context.make_request_action(contract::kGrantTeamRole, {{team.name}, grant})();
     };
     const std::string scope_name = scope_team.empty() ? application : "team/" + scope_team;
     TRYV(context.reconcile(fmt::format("team/{}/role/{}/{}/{}", team.name, to_string(grant.role), environment, scope_name),
@@ -196,7 +196,7 @@ Result<> migrate_shared_configs(MigrationContext& context, const std::string& te
   for (const std::string& config : context.plan.teams.at(team).shared_configs) {
     TRYV(context.reconcile(
         "owner/" + config, team, shared->second.config_teams[config],
-        context.bind_request(contract::kPutApplication, {.name = shared->first, .config_teams = ConfigTeams{{config, team}}})));
+        context.make_request_action(contract::kPutApplication, {.name = shared->first, .config_teams = TeamByConfigName{{config, team}}})));
   }
   return {};
 }
@@ -206,7 +206,7 @@ Result<> migrate_access_keys(MigrationContext& context, const std::string& envir
                           const importers::ClientAuthInfo& access) {
   const std::string prefix = fmt::format("key/{}/{}/", environment, application);
   NameSet valid;
-  for (const auto& [id, secret] : access.secrets) {
+  for (const auto& [id, secret] : access.secrets_by_key_id) {
     const auto add = [&]() -> Result<> {
       TRY(const auto created, context.session.call(contract::kCreateAccessKey, {.application = application,
                                                                       .environment = environment,
@@ -218,12 +218,12 @@ Result<> migrate_access_keys(MigrationContext& context, const std::string& envir
       TRYV(context.marks.set(prefix + created.key.id, "yes"));
       return context.marks.flush();
     };
-    TRY(const bool is_added, context.record_result(prefix + id, add()));
+    TRY(const bool is_added, context.check_step_result(prefix + id, add()));
     if (!is_added) return {};
   }
   for (const auto& [id, value] : context.marks.list_by_prefix(prefix)) {
     if (valid.contains(id)) continue;
-    TRYV(context.session.call_optional(contract::kRevokeAccessKey, {id}));
+    TRYV(context.session.call_if_found(contract::kRevokeAccessKey, {id}));
     context.report.notes[tr("revoked these access keys, which Apollo no longer accepts")].insert(prefix + id);
     TRYV(context.marks.set(prefix + id, ""));
   }
@@ -232,7 +232,7 @@ Result<> migrate_access_keys(MigrationContext& context, const std::string& envir
 
 Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigration& environment, const std::string& application,
                              bool allow) {
-  const std::vector<std::string>& open = context.applications.at(application).anonymous_read;
+  const std::vector<std::string>& open = context.applications.at(application).anonymous_read_environments;
   const bool is_open = std::ranges::find(open, environment.name) != open.end();
   TRYV(context.reconcile(fmt::format("anonymous-read/{}/{}", environment.name, application), allow ? "yes" : "",
                  is_open ? "yes" : "", [&]() -> Result<> {
@@ -242,7 +242,7 @@ Result<> migrate_anonymous_read(MigrationContext& context, const EnvironmentMigr
                          tr("anyone could then also read the other configs that the application has here. If "
                                     "that is intended: config-center app set NAME --anonymous-read ENVIRONMENT"));
                    }
-                   return context.bind_request(contract::kPutApplication,
+                   return context.make_request_action(contract::kPutApplication,
                                  {.name = application,
                                   .anonymous_read = std::map<std::string, bool>{{environment.name, allow}}})();
                  }));
@@ -260,7 +260,7 @@ Result<> migrate_ownership(MigrationContext& context, const std::map<std::string
   TRY(const NameSet users, migrate_users(context, password_hashes));
   TRY(const NameSet teams_before, list_names(context.session, contract::kListTeams));
   const auto add_team = [&](const std::string& name) {
-    return context.bind_request(contract::kPutTeam, {{name}, context.plan.teams.at(name).description})();
+    return context.make_request_action(contract::kPutTeam, {{name}, context.plan.teams.at(name).description})();
   };
   TRY(const NameSet teams, create_principals(context, "team", context.plan.teams, teams_before, add_team));
   TRYV(migrate_applications(context, teams));
@@ -277,8 +277,8 @@ Result<> migrate_ownership(MigrationContext& context, const std::map<std::string
 }
 
 Result<> migrate_client_access(MigrationContext& context, const EnvironmentMigration& environment) {
-  ProgressBar progress(tr("{}: access of clients", environment.name), environment.source.access_by_application.size());
-  for (const auto& [application, access] : environment.source.access_by_application) {
+  ProgressBar progress(tr("{}: access of clients", environment.name), environment.source.auth_by_application.size());
+  for (const auto& [application, access] : environment.source.auth_by_application) {
     progress.advance();
     if (!context.applications.contains(application)) continue;
     TRYV(migrate_access_keys(context, environment.name, application, access));

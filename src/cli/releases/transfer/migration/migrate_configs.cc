@@ -43,7 +43,7 @@ class ConfigMigrator {
   ConfigMigrator(MigrationContext& context, const EnvironmentMigration& environment, GrayReleaseImporter grays)
       : context_(context),
         environment_(environment),
-        counts_(context.report.environments[environment.name]),
+        counts_(context.report.counts_by_environment[environment.name]),
         grays_(std::move(grays)),
         options_(context.options),
         source_addresses_(environment.source_addresses) {
@@ -70,12 +70,12 @@ class ConfigMigrator {
     for (const Cluster& cluster : clusters)
       existing.emplace(cluster.application, cluster.name);
     for (const importers::ApolloApplication& application : environment_.source.apollo_applications) {
-      for (const auto& [name, description] : application.clusters) {
+      for (const auto& [name, description] : application.cluster_descriptions) {
         if (name == importers::kDefaultCluster || !context_.applications.contains(application.id)) continue;
         TRY(const bool exists,
             context_.ensure_exists(fmt::format("cluster/{}/{}/{}", environment_.name, application.id, name),
                         existing.contains({application.id, name}),
-                        context_.bind_request(contract::kPutCluster, {{environment_.name, application.id, name}, description})));
+                        context_.make_request_action(contract::kPutCluster, {{environment_.name, application.id, name}, description})));
         if (!exists) missing_clusters_.emplace(application.id, name);
       }
     }
@@ -99,14 +99,14 @@ class ConfigMigrator {
              missing_clusters_.contains({config.application, config.cluster});
     });
     TRYV(environment_.source.fetch_configs(batch, [&](const importers::SourceConfig& config) {
-      const auto existing = environment_.target_md5s.find(format_target_address(config));
-      return existing == environment_.target_md5s.end() || existing->second != md5_hex(config.content);
+      const auto existing = environment_.target_md5_by_address.find(format_target_address(config));
+      return existing == environment_.target_md5_by_address.end() || existing->second != md5_hex(config.content);
     }));
     const auto unreleased = std::ranges::partition(batch, &importers::SourceConfig::is_released);
     const std::span released(batch.begin(), unreleased.begin());
     for (importers::SourceConfig& config : released) {
       // Clients without a credential get no secret config, and only they can decrypt this one.
-      if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application)) config.secret = false;
+      if (!config.encrypted_data_key.empty() && context_.allows_anonymous_read(environment_, config.application)) config.is_secret = false;
       std::vector<ErrorValue> reason;
       importers::fall_back_to_text_if_invalid(config, reason);
       if (!reason.empty())
@@ -185,12 +185,12 @@ class ConfigMigrator {
   Result<> migrate_unpublished(const importers::SourceConfig& config) {
     const ConfigAddress address = environment_.target_address(config);
     const std::string address_text = address.to_string();
-    for (const Error& error : config.unsupported)
+    for (const Error& error : config.unsupported_features)
       context_.report.problems[localize_error(error)].insert(address_text);
-    const bool is_equal = config.is_released ? synced_addresses_.contains(address_text) : !environment_.target_md5s.contains(address_text);
+    const bool is_equal = config.is_released ? synced_addresses_.contains(address_text) : !environment_.target_md5_by_address.contains(address_text);
     if (config.gray_releases && (is_equal || config.gray_releases->empty()))
-      TRYV(context_.record_result(address_text, grays_.sync(address, *config.gray_releases, config.secret)));
-    return is_equal || !config.draft ? migrate_draft(address, config) : Result<>();
+      TRYV(context_.check_step_result(address_text, grays_.sync(address, *config.gray_releases, config.is_secret)));
+    return is_equal || !config.draft_content ? migrate_draft(address, config) : Result<>();
   }
 
   Result<> migrate_draft(const ConfigAddress& address, const importers::SourceConfig& config) {
@@ -198,12 +198,12 @@ class ConfigMigrator {
     const Draft existing = found == drafts_.end() ? Draft() : found->second;
     const contract::Precondition unchanged = contract::make_precondition(existing.revision);
     TRYV(
-        context_.reconcile("draft/" + address.to_string(), config.draft ? md5_hex(*config.draft) : "", existing.md5, [&]() -> Result<> {
-          if (!config.draft)
-            return context_.bind_request(contract::kDiscardDraft, {.address = address, .force = true, .if_match = unchanged.if_match})();
+        context_.reconcile("draft/" + address.to_string(), config.draft_content ? md5_hex(*config.draft_content) : "", existing.md5, [&]() -> Result<> {
+          if (!config.draft_content)
+            return context_.make_request_action(contract::kDiscardDraft, {.address = address, .force = true, .if_match = unchanged.if_match})();
           TRYV(context_.session.call(
               contract::kSaveDraft,
-              {.address = address, .content = *config.draft, .allow_empty = true, .force = true, .precondition = unchanged}));
+              {.address = address, .content = *config.draft_content, .allow_empty = true, .force = true, .precondition = unchanged}));
           ++counts_.drafts;
           return {};
         }));
@@ -213,9 +213,9 @@ class ConfigMigrator {
   // Only with --prune, because a wrong address of the old server looks the same.
   Result<> prune() {
     std::vector<std::string> obsolete;
-    for (const auto& [address, config] : environment_.imported) {
+    for (const auto& [address, config] : environment_.migrated_by_address) {
       if (!config.deleted && !config.modified_locally && !source_addresses_.contains(address) &&
-          is_same_source(config.source, environment_.source.source_id))
+          is_same_migration_source(config.source, environment_.source.source_id))
         obsolete.push_back(address);
     }
     if (obsolete.empty()) return {};

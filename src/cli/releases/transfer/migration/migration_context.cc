@@ -49,12 +49,12 @@ void MigrationReport::add_locally_modified(const std::string& name) {
 
 std::string MigrationReport::to_text() const {
   const std::string reasons = format_reasons(problems, true) + format_reasons(notes, false);
-  Table table(
+  TextTable table(
       translate_headers({"ENVIRONMENT", "PUBLISHED", "UNCHANGED", "DELETED", "EARLIER RELEASES", "DRAFTS", "GRAY RELEASES"}));
-  for (const auto& [name, stats] : environments)
+  for (const auto& [name, stats] : counts_by_environment)
     table.add_row(make_row(name, stats.published, stats.unchanged, stats.deleted, stats.earlier_releases, stats.drafts,
                     stats.gray_releases));
-  return reasons + (environments.empty()
+  return reasons + (counts_by_environment.empty()
                         ? ""
                         : table.render() + tr("other changes, such as to users, teams and access keys: {}\n",
                                                        other_change_count));
@@ -62,7 +62,7 @@ std::string MigrationReport::to_text() const {
 
 boost::json::object MigrationReport::to_json() const {
   boost::json::object counts;
-  for (const auto& [name, stats] : environments) {
+  for (const auto& [name, stats] : counts_by_environment) {
     counts[name] = {{"published", stats.published}, {"unchanged", stats.unchanged},
                     {"deleted", stats.deleted},     {"earlier_releases", stats.earlier_releases},
                     {"drafts", stats.drafts},       {"gray_releases", stats.gray_releases}};
@@ -74,7 +74,7 @@ boost::json::object MigrationReport::to_json() const {
 }
 
 bool MigrationContext::allows_anonymous_read(const EnvironmentMigration& environment, const std::string& application) const {
-  return !environment.source.access_by_application.at(application).needs_credential && plan.applications.at(application).anonymous_read;
+  return !environment.source.auth_by_application.at(application).needs_credential && plan.applications.at(application).anonymous_read;
 }
 
 Result<bool> MigrationContext::reconcile(const std::string& name, const std::string& desired, const std::string& current,
@@ -85,7 +85,7 @@ Result<bool> MigrationContext::reconcile(const std::string& name, const std::str
       report.add_locally_modified(name);
       return false;
     }
-    TRY(const bool is_done, record_result(name, apply()));
+    TRY(const bool is_done, check_step_result(name, apply()));
     if (!is_done) return false;
     ++report.other_change_count;
   }
@@ -95,7 +95,7 @@ Result<bool> MigrationContext::reconcile(const std::string& name, const std::str
   return true;
 }
 
-Result<bool> MigrationContext::record_result(const std::string& name, const Result<>& result) {
+Result<bool> MigrationContext::check_step_result(const std::string& name, const Result<>& result) {
   if (result) return true;
   const Code code = result.error().code;
   if (code == Code::unavailable || code == Code::timeout || code == Code::unauthenticated)
@@ -104,7 +104,7 @@ Result<bool> MigrationContext::record_result(const std::string& name, const Resu
   return false;
 }
 
-std::function<Result<>()> MigrationContext::bind_request(http::ClientRequest request) {
+std::function<Result<>()> MigrationContext::make_request_action(http::ClientRequest request) {
   return [this, sent = std::move(request)]() -> Result<> {
     TRYV(session.call(sent));
     return {};

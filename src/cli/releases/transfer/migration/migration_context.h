@@ -29,7 +29,7 @@ struct MigrationReport {
   };
   using NamesByReason = std::map<std::string, std::set<std::string>>;
 
-  std::map<std::string, Counts> environments;
+  std::map<std::string, Counts> counts_by_environment;
   std::size_t other_change_count = 0;
   NamesByReason problems;  // they fail the move
   NamesByReason notes;
@@ -44,8 +44,8 @@ struct EnvironmentMigration {
   std::string name, description;
   importers::SourceEnvironment source{};                   // only the configs that the plan selects
   std::set<std::string> source_addresses{};                    // the addresses of all its configs
-  std::map<std::string, std::string> target_md5s{};         // of the configs here, by address
-  std::map<std::string, MigratedConfig> imported{};  // by address
+  std::map<std::string, std::string> target_md5_by_address{};         // of the configs here, by address
+  std::map<std::string, MigratedConfig> migrated_by_address{};  // by address
 
   ConfigAddress target_address(const importers::SourceConfig& config) const {
     return {name, config.application, config.cluster, config.name};
@@ -58,7 +58,7 @@ struct MigrationContext {
   Session& session;
   const ImportOptions& options;
   const importers::MigrationPlan& plan;
-  ImportMarkStore marks{session, plan.product()};
+  ImportMarkStore marks{session, plan.product_name()};
   MigrationReport report{};
   std::map<std::string, Application> applications{};  // those of the plan that exist here
 
@@ -67,21 +67,21 @@ struct MigrationContext {
   Result<bool> reconcile(const std::string& name, const std::string& desired, const std::string& current,
                      const std::function<Result<>()>& apply);
   // The same for a fact that is true or false.
-  Result<bool> ensure_exists(const std::string& name, bool exists, const std::function<Result<>()>& apply) {
-    return reconcile(name, "yes", exists ? "yes" : "", apply);
+  Result<bool> ensure_exists(const std::string& name, bool exists, const std::function<Result<>()>& create) {
+    return reconcile(name, "yes", exists ? "yes" : "", create);
   }
   // Whether clients need no credential. Requires: the old server and the plan have the application.
   bool allows_anonymous_read(const EnvironmentMigration& environment, const std::string& application) const;
   // Reports a refusal as a problem and returns false, so that the other steps go on. Fails if they cannot work either.
-  Result<bool> record_result(const std::string& name, const Result<>& result);
+  Result<bool> check_step_result(const std::string& name, const Result<>& result);
 
   // A change for reconcile().
   template <class Request, class Response>
-  std::function<Result<>()> bind_request(const contract::Operation<Request, Response>& operation,
+  std::function<Result<>()> make_request_action(const contract::Operation<Request, Response>& operation,
                                const std::type_identity_t<Request>& request) {
-    return bind_request(api_client::make_request(operation, request));
+    return make_request_action(api_client::make_request(operation, request));
   }
-  std::function<Result<>()> bind_request(http::ClientRequest request);
+  std::function<Result<>()> make_request_action(http::ClientRequest request);
 };
 
 // The names of all environments, applications, teams or users.

@@ -69,15 +69,15 @@ Result<EnvironmentSize> scan_environment(MigrationPlan& plan, const std::string&
         plan.not_migrated.emplace_back(tr("{}: {}", name + " " + config.source_name, reason));
       };
       size.configs += config.is_released ? 1 : 0;
-      size.drafts += config.draft ? 1 : 0;
+      size.drafts += config.draft_content ? 1 : 0;
       size.gray_releases += config.gray_releases ? config.gray_releases->size() : 0;
-      for (const Error& error : config.unsupported)
+      for (const Error& error : config.unsupported_features)
         add_skipped(localize_error(error));
       if (const std::string problem = describe_import_problem(config, plan.environments.at(name).target, sources); !problem.empty())
         add_skipped(problem);
-      if (config.secret && config.encrypted_data_key.empty() && !old.access_by_application[config.application].needs_credential)
+      if (config.is_secret && config.encrypted_data_key.empty() && !old.auth_by_application[config.application].needs_credential)
         add_skipped(tr("reading it without a login. It becomes a secret config, so its clients need an access key"));
-      if (config.content.size() > Limits{}.max_content_bytes)
+      if (config.content.size() > SizeLimits{}.max_content_bytes)
         add_skipped(tr("its size is {}; set server.max_content on the nodes to at least that",
                          format_size(config.content.size())));
       sources.emplace(config.path(), config.source_name);
@@ -114,7 +114,7 @@ Result<> annotate_name_conflicts(Session& session, const ImportMarkStore& marks,
 std::string format_apply_command(const ImportOptions& options) {
   const ImportSourceOptions& source = options.source;
   std::string command = "config-center apply " + options.plan_file;
-  if (source.product == "nacos" && !source.password.file.empty()) command += " --password-file " + source.password.file;
+  if (source.product == "nacos" && !source.password_source.file.empty()) command += " --password-file " + source.password_source.file;
   if (!source.token_file.empty()) command += " --token-file " + source.token_file;
   if (!source.ca_file.empty()) command += " --source-ca-file " + source.ca_file;
   return command;
@@ -136,10 +136,10 @@ Result<int> plan_migration(Session& session, const ImportOptions& options) {
     TRY(plan, options.source.product == "nacos" ? importers::plan_nacos_migration(source, mappings, environments)
                                              : importers::plan_apollo_migration(source, options.source.verify_server_url));
   }
-  plan.exclude.insert(plan.exclude.end(), options.source.exclude.begin(), options.source.exclude.end());
+  plan.exclude.insert(plan.exclude.end(), options.source.exclude_patterns.begin(), options.source.exclude_patterns.end());
   TRYV(annotate_name_conflicts(session, marks, plan));
 
-  Table table(translate_headers({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
+  TextTable table(translate_headers({"SOURCE", "ENVIRONMENT", "CONFIGS", "DRAFTS", "GRAY RELEASES"}));
   boost::json::array items, left_behind;
   for (auto& [name, environment] : plan.environments) {
     if (environment.target.empty()) {

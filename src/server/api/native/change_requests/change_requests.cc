@@ -33,7 +33,7 @@ Task<Result<ChangeRequestReply>> reply_with_request(ServiceContext& services, co
   if (ctx.dry_run) co_return ChangeRequestReply{};
   auto current = co_await service::read_change_request(services, ctx, result->number);
   if (!current) co_return fail(std::move(current).error().with_advice(errors::ChangeRequestWasChanged{.number = result->number}));
-  co_return ChangeRequestReply{*std::move(current), {.repeated = result->replayed}};
+  co_return ChangeRequestReply{*std::move(current), {.replayed = result->replayed}};
 }
 
 Task<Result<ChangeRequestReply>> open_request(ServiceContext& services, const RequestContext& ctx, contract::NewChangeRequest params) {
@@ -132,15 +132,15 @@ Task<Result<ChangeRequestReply>> unschedule_request(ServiceContext& services, co
 }  // namespace
 
 void add_change_request_routes(RouteRegistry& routes) {
-  const JsonLimits limits{.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = 10'000};  // for 1,000 configs
-  routes.serve(contract::kListChangeRequests, service::list_change_requests);
-  routes.serve(contract::kOpenChangeRequest, open_request, {.limits = limits});
-  routes.serve(contract::kOpenRollbackRequest, open_for_rollback);
-  routes.serve(contract::kReadChangeRequest, get_request);
-  routes.serve(contract::kUpdateChangeRequest, update_request, {.limits = limits});
-  routes.serve(contract::kReviewChangeRequest, review_request);
-  routes.serve(contract::kPublishChangeRequest, publish_request);
-  routes.serve(contract::kUnscheduleChangeRequest, unschedule_request);
+  const JsonLimits limits{.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10'000};  // for 1,000 configs
+  routes.add_route(contract::kListChangeRequests, service::list_change_requests);
+  routes.add_route(contract::kOpenChangeRequest, open_request, {.json_limits = limits});
+  routes.add_route(contract::kOpenRollbackRequest, open_for_rollback);
+  routes.add_route(contract::kReadChangeRequest, get_request);
+  routes.add_route(contract::kUpdateChangeRequest, update_request, {.json_limits = limits});
+  routes.add_route(contract::kReviewChangeRequest, review_request);
+  routes.add_route(contract::kPublishChangeRequest, publish_request);
+  routes.add_route(contract::kUnscheduleChangeRequest, unschedule_request);
 }
 
 }  // namespace cc::api::native

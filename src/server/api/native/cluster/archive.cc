@@ -14,7 +14,7 @@ Task<Result<contract::VerifyArchiveResponse>> verify_archive_part(service::Servi
   CO_TRY(auto found, co_await service::verify_archive(services, ctx, after));
   co_return contract::VerifyArchiveResponse{.verified_until = {found.end_position.release_id, found.end_position.audit_id},
                                    .archive_position = {found.archive_position.release_id, found.archive_position.audit_id},
-                                   .compared = {.releases = found.releases, .audit_records = found.audits},
+                                   .compared = {.releases = found.release_count, .audit_records = found.audit_record_count},
                                    .mismatches = std::move(found.mismatches),
                                    .complete = found.done};
 }
@@ -31,11 +31,11 @@ Task<Result<contract::Empty>> start_rebuild(service::ServiceContext& services, c
 }  // namespace
 
 void add_archive_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadArchive, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-    return service::archive_status(services, ctx);
+  routes.add_route(contract::kReadArchive, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+    return service::read_archive_status(services, ctx);
   });
-  routes.serve(contract::kVerifyArchive, verify_archive_part);
-  routes.serve(contract::kRebuildArchive, start_rebuild);
+  routes.add_route(contract::kVerifyArchive, verify_archive_part);
+  routes.add_route(contract::kRebuildArchive, start_rebuild);
 }
 
 }  // namespace cc::api::native

@@ -21,7 +21,7 @@ Task<Result<contract::ListBackupsResponse>> list_backups(service::ServiceContext
 }  // namespace
 
 void add_backup_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListBackups, list_backups);
+  routes.add_route(contract::kListBackups, list_backups);
 }
 
 }  // namespace cc::api::native

@@ -13,29 +13,29 @@ using MembershipChangeKind = consensus::MembershipChange::Kind;
 Task<Result<contract::ClusterStatus>> apply_membership_change(service::ServiceContext& services, const service::RequestContext& ctx,
                                             consensus::MembershipChange change) {
   CO_TRYV(co_await service::change_membership(services, ctx, std::move(change)));
-  co_return service::cluster_status(services.cluster->status());
+  co_return service::to_cluster_status(services.cluster->status());
 }
 
 auto add_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::AddMemberRequest& member) {
   return apply_membership_change(services, ctx,
                        {.kind = member.observer ? MembershipChangeKind::add_observer : MembershipChangeKind::add_voter,
-                        .node = member.node,
+                        .node_id = member.node,
                         .address = member.address});
 }
 
 auto change_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::ChangeMembershipRequest& change) {
   return apply_membership_change(
       services, ctx,
-      {.kind = change.membership == "voter" ? MembershipChangeKind::promote : MembershipChangeKind::demote, .node = change.node});
+      {.kind = change.membership == "voter" ? MembershipChangeKind::promote : MembershipChangeKind::demote, .node_id = change.node});
 }
 
 auto remove_node(service::ServiceContext& services, const service::RequestContext& ctx, const contract::RemoveMemberRequest& member) {
-  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::remove, .node = member.node});
+  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::remove, .node_id = member.node});
 }
 
 auto transfer_leadership(service::ServiceContext& services, const service::RequestContext& ctx,
                          const contract::TransferLeadershipRequest& transfer) {
-  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::transfer_leadership, .node = transfer.target.value_or(NodeId())});
+  return apply_membership_change(services, ctx, {.kind = MembershipChangeKind::transfer_leadership, .node_id = transfer.target.value_or(NodeId())});
 }
 
 Result<http::Response> liveness(service::ServiceContext&, const service::RequestContext&, contract::Empty) {
@@ -46,12 +46,12 @@ Result<http::Response> readiness(service::ServiceContext& services, const servic
                                  const contract::ReadinessRequest& request) {
   const auto reason = service::not_ready_reason(services, request.purpose == "writes");
   if (!reason) return http::Response::text(200, "ok\n");
-  return http::Response::text(503, *reason + "\n").header("Retry-After", "1");
+  return http::Response::text(503, *reason + "\n").add_header("Retry-After", "1");
 }
 
 Result<Reply<contract::HealthReport>> health_report(service::ServiceContext& services, const service::RequestContext&,
                                                     contract::Empty) {
-  service::Health health = service::check_health(services);
+  service::NodeHealth health = service::check_health(services);
   const char* const status = !health.serves_reads ? "failing" : health.degraded ? "degraded" : "ok";
   return Reply<contract::HealthReport>{
       .body = {.status = status, .revision = health.revision, .checks = std::move(health.checks)},
@@ -61,14 +61,14 @@ Result<Reply<contract::HealthReport>> health_report(service::ServiceContext& ser
 }  // namespace
 
 void add_node_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadCluster, service::node_status);
-  routes.serve(contract::kAddNode, add_node);
-  routes.serve(contract::kChangeNode, change_node, {.forward_to_voter = true});
-  routes.serve(contract::kRemoveNode, remove_node);
-  routes.serve(contract::kTransferLeadership, transfer_leadership, {.forward_to_voter = true});
-  routes.serve(contract::kIsAlive, liveness, {.cost = http::HandlerCost::bounded});
-  routes.serve(contract::kIsReady, readiness, {.cost = http::HandlerCost::bounded});
-  routes.serve(contract::kReadHealth, health_report, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kReadCluster, service::read_node_status);
+  routes.add_route(contract::kAddNode, add_node);
+  routes.add_route(contract::kChangeNode, change_node, {.forward_to_voter = true});
+  routes.add_route(contract::kRemoveNode, remove_node);
+  routes.add_route(contract::kTransferLeadership, transfer_leadership, {.forward_to_voter = true});
+  routes.add_route(contract::kIsAlive, liveness, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kIsReady, readiness, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kReadHealth, health_report, {.cost = http::HandlerCost::bounded});
 }
 
 }  // namespace cc::api::native

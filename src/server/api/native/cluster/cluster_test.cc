@@ -6,7 +6,7 @@
 namespace cc::api::native {
 namespace {
 
-using consensus::Membership;
+using consensus::MemberType;
 using http::Method;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -20,9 +20,9 @@ class Cluster : public testing::Test {
     api.node.cluster().status_hook = [leader](consensus::Status& status) {
       status.leader_id = leader;
       if (leader != status.node_id) status.role = consensus::Role::follower;
-      status.members = {{.id = 1, .address = "a:1", .membership = Membership::voter},
-                        {.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true, .match_index = 1},
-                        {.id = 3, .address = "c:1", .membership = Membership::observer, .match_index = status.last_index}};
+      status.members = {{.id = 1, .address = "a:1", .type = MemberType::voter},
+                        {.id = 2, .address = "b:1", .type = MemberType::voter, .reachable = true, .match_index = 1},
+                        {.id = 3, .address = "c:1", .type = MemberType::observer, .match_index = status.last_index}};
     };
   }
   TestApi api;
@@ -57,7 +57,7 @@ TEST_F(Cluster, SaysThatDetailsAreUnknownWhenTheLeaderDoesNotAnswer) {
 TEST_F(Cluster, AsksAStalledMemberForItsOldestWork) {
   const auto stall_node_2 = [](consensus::Status& status) {
     status.members.push_back(
-        {.id = 2, .address = "b:1", .membership = Membership::voter, .stalled = true, .reachable = true});
+        {.id = 2, .address = "b:1", .type = MemberType::voter, .stalled = true, .reachable = true});
   };
   api.node.cluster().status_hook = stall_node_2;
   const auto member = [&] { return json_body(api.get("/v1/cluster")).at("members").as_array().back().as_object(); };
@@ -65,7 +65,7 @@ TEST_F(Cluster, AsksAStalledMemberForItsOldestWork) {
   EXPECT_FALSE(member().contains("oldest_work")) << "it does not answer";
   api.node.cluster().peer_handler = [&](const consensus::PeerQuery& query) -> Result<std::string> {
     consensus::Status own;
-    own.node_id = query.to;
+    own.node_id = query.target_node;
     own.stalled = true;
     own.oldest_pending_work = {.kind = consensus::PendingWork::Kind::write, .age = std::chrono::seconds(7)};
     stall_node_2(own);
@@ -77,7 +77,7 @@ TEST_F(Cluster, AsksAStalledMemberForItsOldestWork) {
 TEST_F(Cluster, ShowsNoMemberAsReachableByTheLastStatusOfALeaderThatHangs) {
   api.node.cluster().status_hook = [](consensus::Status& status) {
     status.stalled = status.left_behind = true;
-    status.members.push_back({.id = 2, .address = "b:1", .membership = Membership::voter, .reachable = true});
+    status.members.push_back({.id = 2, .address = "b:1", .type = MemberType::voter, .reachable = true});
   };
   const auto status = json_body(api.get("/v1/cluster"));
   EXPECT_TRUE(status.at("members").at(0).at("stalled").as_bool());
@@ -112,8 +112,8 @@ TEST_F(Cluster, ChangesMembersAndTransfersLeadership) {
   EXPECT_EQ(moved.status, 200u);
   EXPECT_TRUE(json_body(moved).contains("members"));
   std::vector<std::pair<Kind, NodeId>> requested;
-  for (const auto& change : api.node.cluster().changes)
-    requested.emplace_back(change.kind, change.node);
+  for (const auto& change : api.node.cluster().membership_changes)
+    requested.emplace_back(change.kind, change.node_id);
   EXPECT_THAT(requested, testing::ElementsAre(std::pair(Kind::add_voter, NodeId(4)), std::pair(Kind::add_observer, NodeId(5)),
                                           std::pair(Kind::promote, NodeId(5)), std::pair(Kind::demote, NodeId(5)),
                                           std::pair(Kind::remove, NodeId(5)), std::pair(Kind::transfer_leadership, NodeId(4)),
@@ -123,8 +123,8 @@ TEST_F(Cluster, ChangesMembersAndTransfersLeadership) {
 TEST_F(Cluster, AcceptsNamesAndNumbersAsNodeIds) {
   EXPECT_EQ(api.post("/v1/cluster/members", R"({"node":"node-d","address":"d:1"})").status, 200u);
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/node-d").status, 200u);
-  for (const auto& change : api.node.cluster().changes)
-    EXPECT_EQ(change.node, NodeId::from_unchecked("node-d"));
+  for (const auto& change : api.node.cluster().membership_changes)
+    EXPECT_EQ(change.node_id, NodeId::from_unchecked("node-d"));
   api.node.cluster().status_hook = [](consensus::Status& status) { status.leader_id = NodeId::from_unchecked("node-d"); };
   const auto status = json_body(api.get("/v1/cluster"));
   EXPECT_EQ(status.at("node_id"), boost::json::value(1)) << "a number stays one";
@@ -139,18 +139,18 @@ TEST_F(Cluster, RejectsInvalidRequestsWithTheCorrectForm) {
     EXPECT_EQ(api.post("/v1/cluster/members", body).status, 400u) << body;
   const auto joining = api.put("/v1/cluster/members/4", R"({"membership":"joining"})");
   EXPECT_EQ(joining.status, 400u);
-  EXPECT_THAT(joining.bytes(), HasSubstr(R"("reason":"membership_word_unknown")"));
+  EXPECT_THAT(joining.body(), HasSubstr(R"("reason":"membership_word_unknown")"));
   EXPECT_EQ(api.put("/v1/cluster/members/a@b", R"({"membership":"voter"})").status, 400u);
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/0").status, 400u);
   EXPECT_EQ(api.post("/v1/cluster/transfer", R"({"to":0})").status, 400u);
   EXPECT_EQ(api.send(Method::post, "/v1/cluster/transfer", "", {}, "").status, 401u);
-  EXPECT_THAT(api.node.cluster().changes, IsEmpty());
+  EXPECT_THAT(api.node.cluster().membership_changes, IsEmpty());
 }
 
 TEST_F(Cluster, ReturnsTheStatusOfRejectedChanges) {
-  api.node.cluster().on_change = [](const auto&) { return fail(Code::not_found, "there is no node 9"); };
+  api.node.cluster().on_membership_change = [](const auto&) { return fail(Code::not_found, "there is no node 9"); };
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/9").status, 404u);
-  api.node.cluster().on_change = [](const auto&) { return fail(Code::unavailable, "there is no leader"); };
+  api.node.cluster().on_membership_change = [](const auto&) { return fail(Code::unavailable, "there is no leader"); };
   EXPECT_EQ(api.send(Method::delete_, "/v1/cluster/members/9").header("Retry-After"), "1");
 }
 

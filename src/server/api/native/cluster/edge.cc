@@ -6,8 +6,8 @@
 namespace cc::api::native {
 
 void add_edge_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadEdge, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-    return service::edge_copy_status(services, ctx);
+  routes.add_route(contract::kReadEdge, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+    return service::read_edge_copy_status(services, ctx);
   });
 }
 

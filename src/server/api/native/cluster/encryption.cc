@@ -6,10 +6,10 @@
 namespace cc::api::native {
 
 void add_encryption_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadEncryption, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
-    return service::encryption_status(services, ctx);
+  routes.add_route(contract::kReadEncryption, [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
+    return service::read_encryption_status(services, ctx);
   });
-  routes.serve(contract::kRotateEncryption,
+  routes.add_route(contract::kRotateEncryption,
                [](service::ServiceContext& services, const service::RequestContext& ctx, contract::Empty) {
                  return service::rotate_encryption_key(services, ctx);
                });

@@ -18,7 +18,7 @@ namespace {
 // All teams read the shared configs. They do not see each other's access keys there.
 bool can_see_access_key(const service::ServiceContext& services, const identity::Caller& caller,
                         const service::MergedInstance& instance) {
-  const ConfigAddress config = ConfigAddress::from_parts(split_address(instance.address));
+  const ConfigAddress config = ConfigAddress::from_parts(split_config_address(instance.config_address));
   return config.application != services.user_directory->policy().shared_application ||
          caller.has_permission(Permission::read_draft, config) ||
          caller.has_permission(Permission::read, config.environment, instance.access_key_application);
@@ -26,10 +26,10 @@ bool can_see_access_key(const service::ServiceContext& services, const identity:
 
 contract::Instance to_instance_record(const service::ServiceContext& services, const identity::Caller& caller,
                                   const service::MergedInstance& instance) {
-  const view::PackedRelease* const latest = services.view.find_packed(instance.address);
-  const KeyActor credential = can_see_access_key(services, caller, instance) ? parse_key_actor(instance.owner) : KeyActor{};
+  const view::PackedRelease* const latest = services.view.find_packed(instance.config_address);
+  const AccessKeyActor credential = can_see_access_key(services, caller, instance) ? parse_access_key_actor(instance.principal_name) : AccessKeyActor{};
   contract::Instance record{
-      .address = instance.address,
+      .address = instance.config_address,
       .ip = instance.ip,
       .user_agent = escape_unprintable(instance.user_agent),
       .name = escape_unprintable(instance.name),
@@ -50,7 +50,7 @@ contract::Instance to_instance_record(const service::ServiceContext& services, c
     record.refusal = contract::InstanceRefusal{.release_number = refusal->content.release_number,
                                               .gray_name = refusal->content.gray_name,
                                               .reason = refusal->reason,
-                                              .time = refusal->time};
+                                              .time = refusal->refused_at};
   }
   return record;
 }
@@ -73,11 +73,11 @@ Task<Result<contract::InstancePage>> handle_list_instances(service::ServiceConte
 Task<Result<contract::InstanceCountsResponse>> handle_count_instances(service::ServiceContext& services, const service::RequestContext& ctx,
                                                        contract::InstanceCountsRequest request) {
   CO_TRYV(service::authorize_anywhere(services, ctx, Permission::read, AuditAction::instances_list));
-  CO_TRY(service::InstanceCounts found, co_await service::count_instances(services, ctx, {request.address}));
+  CO_TRY(service::CountInstancesResult found, co_await service::count_instances(services, ctx, {request.address}));
   contract::InstanceCountsResponse counts{.missing_nodes = std::move(found.missing_nodes), .warming_up = found.is_warming_up};
-  for (const service::InstanceCount& item : found.items)
+  for (const service::ReleaseInstanceCounts& item : found.items)
     counts.items.push_back(
-        {.release_number = item.release_number, .gray_name = item.gray_name, .instances = item.states.total(), .states = item.states});
+        {.release_number = item.release_number, .gray_name = item.gray_name, .instances = item.state_counts.total(), .states = item.state_counts});
   for (const auto& [application, states] : found.by_application)
     counts.applications.push_back(
         {.application = escape_unprintable(application), .instances = states.total(), .states = states});
@@ -89,17 +89,17 @@ Result<contract::Empty> handle_instance_report(service::ServiceContext& services
   // Also for a user: clients of Nacos log in as users.
   const service::Requester requester =
       make_requester(request, *ctx.caller, kNativeProtocol, identify_client_instance(request, *ctx.caller));
-  TRYV(service::report_instance(services, ctx, requester, report));
+  TRYV(service::record_instance_report(services, ctx, requester, report));
   return contract::Empty{};
 }
 
 }  // namespace
 
 void add_instance_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListInstances, handle_list_instances);
-  routes.serve(contract::kCountInstances, handle_count_instances);
-  routes.serve(contract::kReportInstance, handle_instance_report,
-               {.limits = {.max_bytes = 1U << 20, .max_values = 4 * contract::InstanceReport::kMaxConfigs}});
+  routes.add_route(contract::kListInstances, handle_list_instances);
+  routes.add_route(contract::kCountInstances, handle_count_instances);
+  routes.add_route(contract::kReportInstance, handle_instance_report,
+               {.json_limits = {.max_bytes = 1U << 20, .max_values = 4 * contract::InstanceReport::kMaxConfigs}});
 }
 
 }  // namespace cc::api::native

@@ -60,8 +60,8 @@ TEST(Instances, AreListedInPages) {
   ASSERT_EQ(rest.at("items").as_array().size(), 1u);
   EXPECT_EQ(rest.at("items").at(0).at("key").as_string(), "dev/shop/default/c");
   EXPECT_FALSE(rest.contains("next"));
-  EXPECT_THAT(std::string(api.get("/v1/instances?cursor=*").bytes()), HasSubstr("cursor"));
-  EXPECT_THAT(std::string(api.get("/v1/instances?key=a&prefix=b").bytes()), HasSubstr(R"("reason":"key_with_prefix")"));
+  EXPECT_THAT(std::string(api.get("/v1/instances?cursor=*").body()), HasSubstr("cursor"));
+  EXPECT_THAT(std::string(api.get("/v1/instances?key=a&prefix=b").body()), HasSubstr(R"("reason":"key_with_prefix")"));
 }
 
 }  // namespace

@@ -42,7 +42,7 @@ Task<Result<contract::MetricSamples>> read_recent_samples(service::ServiceContex
 }  // namespace
 
 void add_metrics_routes(RouteRegistry& routes) {
-  routes.serve(contract::kRecentMetrics, read_recent_samples);
+  routes.add_route(contract::kRecentMetrics, read_recent_samples);
 }
 
 }  // namespace cc::api::native

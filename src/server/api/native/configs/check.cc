@@ -4,8 +4,8 @@
 namespace cc::api::native {
 
 void add_check_routes(RouteRegistry& routes) {
-  routes.serve(contract::kCheckConfig, service::check_config,
-               {.limits = {.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = 10}});
+  routes.add_route(contract::kCheckConfig, service::check_config,
+               {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10}});
 }
 
 }  // namespace cc::api::native

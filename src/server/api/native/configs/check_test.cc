@@ -16,7 +16,7 @@ class Check : public testing::Test {
  protected:
   boost::json::object check(const std::string& name, const std::string& content, const std::string& format = "") {
     const auto response = api.post("/v1/check", make_body(name, content, format));
-    EXPECT_EQ(response.status, 200u) << response.bytes();
+    EXPECT_EQ(response.status, 200u) << response.body();
     return json_body(response);
   }
   static std::string make_body(const std::string& name, const std::string& content, const std::string& format = "") {
@@ -73,7 +73,7 @@ TEST_F(Check, ReportsSuspiciousContentAsWarningOrNote) {
 TEST_F(Check, ChecksLargeContent) {
   EXPECT_THAT(check("a.json", "[" + std::string(100'000, ' ') + "]").at("problems").as_array(), IsEmpty());
   EXPECT_THAT(check("a.json", "[" + std::string(100'000, ' ')).at("problems").as_array(), SizeIs(1));
-  api.node.context().limits.max_content_bytes = 1000;
+  api.node.services().limits.max_content_bytes = 1000;
   const auto problems = check("a.json", std::string(1001, ' ')).at("problems").as_array();
   ASSERT_THAT(problems, SizeIs(1));
   EXPECT_THAT(text(problems[0], "message"), HasSubstr("server.max_content"));

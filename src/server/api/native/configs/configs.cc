@@ -29,8 +29,8 @@ ReleasePtr find_for_fast_read(service::ServiceContext& services, const http::Req
   return try_fast_read(services, request, path.substr(kConfigsPathPrefix.size()), request.header("Authorization"), kNativeProtocol);
 }
 
-service::ValueMode requested_value_mode(const http::Request& request) {
-  return requests_encrypted_values(request) ? service::ValueMode::encrypted : service::ValueMode::decrypted;
+service::ValueEncryptionMode requested_value_mode(const http::Request& request) {
+  return requests_encrypted_values(request) ? service::ValueEncryptionMode::encrypted : service::ValueEncryptionMode::decrypted;
 }
 
 http::Response latest_response(const http::Request& request, std::string_view address, ReleasePtr release) {
@@ -63,13 +63,13 @@ Task<Result<http::Response>> read_with_options(service::ServiceContext& services
   auto dictionary = parse_dictionary_headers(request);
   if (!dictionary) co_return full_response;
   co_return co_await try_encode_as_delta(services, ctx.owner(), ctx.instance, *std::move(dictionary),
-                                   make_ready_response(std::move(full_response)));
+                                   make_ready_task(std::move(full_response)));
 }
 
 Task<Result<http::Response>> read_gray(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
   CO_TRYV(validate_read_query_names(request, {"gray"}));
   CO_TRY(const ConfigAddress address, parse_config_address(request));
-  const std::string name(request.query("gray").value_or(""));
+  const std::string name(request.query_param("gray").value_or(""));
   if (name.starts_with('@')) {
     CO_TRY(const service::DiffSide side, service::DiffSide::parse(name));
     CO_TRY(ReleasePtr content, co_await service::read_gray_content(services, ctx, address, side.revision));
@@ -81,10 +81,10 @@ Task<Result<http::Response>> read_gray(service::ServiceContext& services, servic
 
 Task<Result<http::Response>> read_by_release_number(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
   CO_TRY(const ConfigAddress address, parse_config_address(request));
-  CO_TRY(const ReleaseNumber release_number, parse_uint(request.query("version").value_or(""), "version"));
+  CO_TRY(const ReleaseNumber release_number, parse_uint(request.query_param("version").value_or(""), "version"));
   CO_TRY(auto release, co_await service::read_release(services, ctx, address, release_number));
   http::Response response = content_response(request, std::move(release.value));
-  set_source_header(release.source, response);
+  set_result_source_header(release.source, response);
   co_return response;
 }
 
@@ -94,13 +94,13 @@ Result<WatchParams> parse_watch_query(service::ServiceContext& services, const h
   TRY(service::RequestContext ctx, authenticate(services, request));
   TRY(const ConfigAddress address, parse_config_address(request));
   TRY(Revision after, parse_last_event_id(request));
-  const auto after_text = request.query("after");
+  const auto after_text = request.query_param("after");
   if (after_text) {
     TRY(after, parse_uint(*after_text, "after"));
   }
   std::chrono::milliseconds wait{0};
-  if (const auto text = request.query("wait")) {
-    TRY(wait, parse_wait(*text));
+  if (const auto text = request.query_param("wait")) {
+    TRY(wait, parse_wait_duration(*text));
     if (!after_text) return fail(errors::WaitWithoutAfter{});
   }
   TRY(const service::ReadConsistency consistency, parse_consistency(request));
@@ -116,7 +116,7 @@ Result<WatchParams> parse_watch_query(service::ServiceContext& services, const h
 }
 
 Task<http::Response> build_poll_response(service::ServiceContext& services, http::Request& request, service::Watch& watch) {
-  auto changes = watch.changes();
+  auto changes = watch.collect_changes();
   if (!changes.releases.empty()) {
     ReleasePtr& release = changes.releases.front();
     if (release->requires_reveal() || release->revealed_copy) {
@@ -132,14 +132,14 @@ Task<http::Response> build_poll_response(service::ServiceContext& services, http
     co_return latest_response(request, release->address_text, release);
   }
   http::Response response(304);
-  response.header("X-Config-Revision", std::to_string(changes.revision));
+  response.add_header("X-Config-Revision", std::to_string(changes.revision));
   // A client that waits for a mistyped name must get the error.
   const auto address = parse_config_address(request);
   const ReleasePtr published = address ? services.view.find(address->to_string()) : nullptr;
   if (!published) {
-    response.header("X-Config-Missing", "true");
+    response.add_header("X-Config-Missing", "true");
   } else if (published->deleted) {
-    response.header("X-Config-Deleted", "true");
+    response.add_header("X-Config-Deleted", "true");
   }
   co_return response;
 }
@@ -165,8 +165,8 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
                                                                          {.address = std::move(config.address),
                                                                           .secret = config.secret,
                                                                           .comment = std::move(config.comment),
-                                                                          .expected = expected,
-                                                                          .expected_draft = config.draft_revision,
+                                                                          .expected_revision = expected,
+                                                                          .expected_draft_revision = config.draft_revision,
                                                                           .force = config.force}));
     co_return make_publish_reply(change);
   }
@@ -177,7 +177,7 @@ Task<Result<Reply<contract::PublishResponse>>> put_config(service::ServiceContex
                                                                   .format = config.format,
                                                                   .secret = config.secret,
                                                                   .comment = std::move(config.comment),
-                                                                  .expected = expected,
+                                                                  .expected_revision = expected,
                                                                   .force = config.force,
                                                                   .allow_empty = config.allow_empty}));
   co_return make_publish_reply(change);
@@ -190,7 +190,7 @@ Task<Result<Reply<contract::DeleteConfigResponse>>> delete_config(service::Servi
          co_await service::delete_config(services, ctx, config.address, std::move(config.comment), expected));
   contract::DeleteConfigResponse deleted{.address = config.address.to_string(), .revision = change.revision, .emergency = change.emergency};
   if (!change.published.empty()) deleted.release_number = change.published.front().release_number;
-  co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_change_head(change)};
+  co_return Reply<contract::DeleteConfigResponse>{std::move(deleted), make_publish_reply_head(change)};
 }
 
 Result<contract::EncryptValueResponse> handle_encrypt_value(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -209,7 +209,7 @@ Result<contract::DecryptValueResponse> handle_decrypt_value(service::ServiceCont
 // --- listing ---
 
 contract::ConfigInfo to_config_record(state::ConfigSearchResult found) {
-  ConfigAddress address = ConfigAddress::from_parts(split_address(found.address_text));
+  ConfigAddress address = ConfigAddress::from_parts(split_config_address(found.address_text));
   return {.address = std::move(found.address_text),
           .environment = std::move(address.environment),
           .application = std::move(address.application),
@@ -219,12 +219,12 @@ contract::ConfigInfo to_config_record(state::ConfigSearchResult found) {
           .secret = found.secret,
           .release_number = found.number,
           .revision = found.revision,
-          .size = found.size,
+          .size = found.size_bytes,
           .md5 = std::move(found.md5),
           .sha256 = std::move(found.sha256),
           .author = std::move(found.author),
           .comment = std::move(found.comment),
-          .time = found.time,
+          .time = found.published_at,
           .matches = std::move(found.matches)};
 }
 
@@ -241,11 +241,11 @@ Result<state::ConfigFilter::SearchTarget> parse_search_target(std::string_view w
 Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& services, const service::RequestContext& ctx,
                                                   contract::ListConfigsRequest search) {
   state::ConfigFilter filter = to_config_filter(std::move(search.filter));
-  filter.text = std::move(search.search_text);
-  CO_TRY(filter.search_in, parse_search_target(search.search_in));
+  filter.search_text = std::move(search.search_text);
+  CO_TRY(filter.search_target, parse_search_target(search.search_in));
   CO_TRY(auto found, co_await service::list_configs(services, ctx, std::move(filter), std::move(search.page)));
   Page<contract::ConfigInfo> page{
-      .items = {}, .next = std::move(found.next), .remaining = found.remaining, .secrets_skipped = found.secrets_skipped};
+      .items = {}, .next_cursor = std::move(found.next_cursor), .unscanned_count = found.unscanned_count, .secrets_skipped = found.secrets_skipped};
   page.items.reserve(found.items.size());
   for (state::ConfigSearchResult& config : found.items)
     page.items.push_back(to_config_record(std::move(config)));
@@ -255,32 +255,32 @@ Task<Result<Page<contract::ConfigInfo>>> list_configs(service::ServiceContext& s
 }  // namespace
 
 void add_config_routes(RouteRegistry& routes) {
-  service::ServiceContext& services = routes.context();
-  routes.serve_raw(
+  service::ServiceContext& services = routes.services();
+  routes.add_raw_route(
       contract::kReadConfig,
       [&services, by_release_number = make_authenticated_handler(services, read_by_release_number), by_gray = make_authenticated_handler(services, read_gray),
        with_options = make_authenticated_handler(services, read_with_options)](http::Request& request) -> Task<http::Response> {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
-          return make_ready_response(read_now(services, request));
+          return make_ready_task(read_now(services, request));
         if (const auto valid = validate_read_query_names(request, {"version", "after", "wait", "gray"}); !valid) {
-          return make_ready_response(http::Response::error(valid.error(), request.request_id));
+          return make_ready_task(http::Response::error(valid.error(), request.request_id));
         }
-        if (request.query("gray")) return by_gray(request);
-        if (request.query("version")) {
-          if (!events && !request.query("after") && !request.query("wait")) return by_release_number(request);
-          return make_ready_response(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
+        if (request.query_param("gray")) return by_gray(request);
+        if (request.query_param("version")) {
+          if (!events && !request.query_param("after") && !request.query_param("wait")) return by_release_number(request);
+          return make_ready_task(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
         }
-        if (events || request.query("after") || request.query("wait")) return wait_for_config(services, request);
+        if (events || request.query_param("after") || request.query_param("wait")) return wait_for_config(services, request);
         return with_options(request);
       },
       http::HandlerCost::bounded);
   routes.add_to_openapi(contract::kReadConfigHead);
-  routes.serve(contract::kPublishConfig, put_config, {.cost = http::HandlerCost::bounded});
-  routes.serve(contract::kDeleteConfig, delete_config, {.cost = http::HandlerCost::bounded});
-  routes.serve(contract::kListConfigs, list_configs);
-  routes.serve(contract::kEncryptValue, handle_encrypt_value, {.forward_to_voter = true});
-  routes.serve(contract::kDecryptValue, handle_decrypt_value);
+  routes.add_route(contract::kPublishConfig, put_config, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kDeleteConfig, delete_config, {.cost = http::HandlerCost::bounded});
+  routes.add_route(contract::kListConfigs, list_configs);
+  routes.add_route(contract::kEncryptValue, handle_encrypt_value, {.forward_to_voter = true});
+  routes.add_route(contract::kDecryptValue, handle_decrypt_value);
 }
 
 }  // namespace cc::api::native

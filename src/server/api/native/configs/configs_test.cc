@@ -23,7 +23,7 @@ std::string response_revision(const http::Response& response) {
 TEST(Configs, ReturnsPublishedVersionsWithHeaders) {
   TestApi api;
   const auto published = api.put(kConfig, "a: 1\n");
-  ASSERT_EQ(published.status, 201u) << published.bytes();
+  ASSERT_EQ(published.status, 201u) << published.body();
   EXPECT_EQ(json_body(published).size(), 5u);
   EXPECT_EQ(json_body(published).at("key").as_string(), "dev/shop/default/application.yaml");
   EXPECT_EQ(json_body(published).at("version").as_int64(), 1);
@@ -31,7 +31,7 @@ TEST(Configs, ReturnsPublishedVersionsWithHeaders) {
 
   const auto read = api.get(kConfig);
   EXPECT_EQ(read.status, 200u);
-  EXPECT_EQ(read.bytes(), "a: 2\n");
+  EXPECT_EQ(read.body(), "a: 2\n");
   EXPECT_EQ(read.header("Content-Type"), media_type(Format::yaml));
   EXPECT_EQ(read.header("X-Config-Version"), "2");
   EXPECT_EQ(read.header("X-Config-Format"), "yaml");
@@ -64,14 +64,14 @@ TEST(Configs, MarksSecretConfigsInAllResponses) {
   EXPECT_EQ(api.get(kConfig).header("X-Config-Secret"), "");
   const auto invalid = api.put(std::string(kConfig) + "?secret=1", "a: 2\n");
   EXPECT_EQ(invalid.status, 400u);
-  EXPECT_THAT(std::string(invalid.bytes()), HasSubstr(R"("reason":"parameter_is_no_flag")"));
+  EXPECT_THAT(std::string(invalid.body()), HasSubstr(R"("reason":"parameter_is_no_flag")"));
 }
 
 TEST(Configs, SendsLargeContentWithoutCopying) {
   TestApi api;
   api.put(kConfig, "a: " + std::string(10'000, '1') + "\n");
   const auto read = api.get(kConfig);
-  EXPECT_EQ(read.bytes().data(), api.node.view().find("dev/shop/default/application.yaml")->content.unchecked_bytes().data());
+  EXPECT_EQ(read.body().data(), api.node.view().find("dev/shop/default/application.yaml")->content.unchecked_bytes().data());
 }
 
 TEST(Configs, Returns304ForTheLatestRevision) {
@@ -81,7 +81,7 @@ TEST(Configs, Returns304ForTheLatestRevision) {
     const auto response = api.get(kConfig, {{"If-None-Match", match}});
     EXPECT_EQ(response.status, 304u) << match;
     EXPECT_EQ(response.header("ETag"), etag);
-    EXPECT_EQ(response.bytes(), "");
+    EXPECT_EQ(response.body(), "");
   }
   EXPECT_EQ(api.get(kConfig, {{"If-None-Match", "\"0\""}}).status, 200u);
 }
@@ -96,9 +96,9 @@ TEST(Configs, SendsASecretAgainOnceTheClientMaySeeIt) {
   EXPECT_EQ(read({}).header("X-Config-Revision"), revision);
   EXPECT_EQ(read({{"If-None-Match", masked}}).status, 304u);
   api.node.change_grant("ann", admin);
-  EXPECT_EQ(read({{"If-None-Match", masked}}).bytes(), "a: 1\n");
+  EXPECT_EQ(read({{"If-None-Match", masked}}).body(), "a: 1\n");
   api.node.change_grant("ann", admin, true);
-  EXPECT_EQ(read({{"If-None-Match", '"' + revision + '"'}}).bytes(), "***");
+  EXPECT_EQ(read({{"If-None-Match", '"' + revision + '"'}}).body(), "***");
   EXPECT_EQ(api.put(kConfig, "a: 2\n", {{"If-Match", masked}}).status, 200u) << "it guards a change all the same";
 }
 
@@ -107,7 +107,7 @@ TEST(Configs, ReturnsTheRevisionOfADeletion) {
   EXPECT_EQ(api.get(kConfig).header("X-Config-Deleted"), "");
   api.put(kConfig, "a: 1\n");
   const auto deleted = api.send(Method::delete_, std::string(kConfig) + "?comment=away");
-  ASSERT_EQ(deleted.status, 200u) << deleted.bytes();
+  ASSERT_EQ(deleted.status, 200u) << deleted.body();
   EXPECT_EQ(json_body(deleted).at("version").as_int64(), 1);
   const auto read = api.get(kConfig);
   EXPECT_EQ(read.status, 404u);
@@ -118,8 +118,8 @@ TEST(Configs, ReturnsTheRevisionOfADeletion) {
 TEST(Configs, DecodesPercentEncodingWithinSegments) {
   TestApi api;
   ASSERT_EQ(api.put("/v1/configs/dev/shop/default/a%20b/%E4%B8%AD.txt", "x").status, 201u);
-  EXPECT_EQ(api.get("/v1/configs/dev/shop/default/a%20b/%e4%b8%ad.txt").bytes(), "x");
-  EXPECT_EQ(api.get("/v1/configs/dev/shop/%64efault/a%20b/%E4%B8%AD.txt").bytes(), "x");
+  EXPECT_EQ(api.get("/v1/configs/dev/shop/default/a%20b/%e4%b8%ad.txt").body(), "x");
+  EXPECT_EQ(api.get("/v1/configs/dev/shop/%64efault/a%20b/%E4%B8%AD.txt").body(), "x");
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c/d", "x").status, 201u);
   EXPECT_EQ(api.get("/v1/configs/dev/a%2Fb/c/d").status, 400u) << "an application has no /";
 }
@@ -145,7 +145,7 @@ TEST(Configs, MarksRepeatedRequests) {
   EXPECT_EQ(first.header("X-Config-Repeated"), "");
   const auto again = api.put(kConfig, "a: 1\n", {{"Idempotency-Key", "same"}});
   EXPECT_EQ(again.header("X-Config-Repeated"), "true");
-  EXPECT_EQ(again.bytes(), first.bytes());
+  EXPECT_EQ(again.body(), first.body());
   EXPECT_EQ(again.status, first.status);
 }
 
@@ -204,9 +204,9 @@ TEST(Drafts, ReturnsTheErrorsOfADraft) {
 TEST(Drafts, SavesReadsPublishesAndDiscards) {
   TestApi api;
   const auto saved = api.put(kDraft, "a: 1\n");
-  ASSERT_EQ(saved.status, 200u) << saved.bytes();
+  ASSERT_EQ(saved.status, 200u) << saved.body();
   const auto draft = api.get(kDraft);
-  EXPECT_EQ(draft.bytes(), "a: 1\n");
+  EXPECT_EQ(draft.body(), "a: 1\n");
   EXPECT_EQ(draft.header("ETag"), '"' + response_revision(saved) + '"');
   EXPECT_EQ(draft.header("X-Config-Base-Version"), "0");
   EXPECT_EQ(json_body(api.get("/v1/drafts")).at("items").as_array()[0].as_object().at("size").to_number<int>(), 5);
@@ -226,13 +226,13 @@ TEST(Releases, ReturnsHistorySingleReleasesAndDifferences) {
   EXPECT_EQ(release.at("content").as_string(), "a: 1\nb: 2\n");
   EXPECT_EQ(release.at("comment").as_string(), "first");
   const auto diff = api.get(std::string(kReleases) + "?diff=1..published");
-  EXPECT_THAT(std::string(diff.bytes()), HasSubstr("\n-b: 2\n+b: 3\n"));
+  EXPECT_THAT(std::string(diff.body()), HasSubstr("\n-b: 2\n+b: 3\n"));
   const auto lines = json_body(api.get(std::string(kReleases) + "?diff=1..2&output=json"));
   EXPECT_FALSE(lines.at("equal").as_bool());
   EXPECT_EQ(lines.at("lines").as_array().size(), 3u);
   const auto back = api.post(std::string(kReleases) + "?rollback=1", "");
-  EXPECT_EQ(back.status, 200u) << back.bytes();
-  EXPECT_EQ(api.get(kConfig).bytes(), "a: 1\nb: 2\n");
+  EXPECT_EQ(back.status, 200u) << back.body();
+  EXPECT_EQ(api.get(kConfig).body(), "a: 1\nb: 2\n");
   EXPECT_EQ(api.post(kReleases, "").status, 400u);
 }
 
@@ -242,7 +242,7 @@ TEST(Releases, ReturnsEachLineOfADiffInJson) {
   api.put("/v1/configs/dev/shop/default/a.txt", "same\nnew\x01\\");
   const auto response = api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2&output=json");
   EXPECT_EQ(response.header("Content-Type"), "application/json");
-  EXPECT_EQ(boost::json::parse(response.bytes()),
+  EXPECT_EQ(boost::json::parse(response.body()),
             (boost::json::value{{"from", "1"},
                                 {"to", "2"},
                                 {"equal", false},
@@ -250,7 +250,7 @@ TEST(Releases, ReturnsEachLineOfADiffInJson) {
                                  {{{"kind", "same"}, {"text", "same"}, {"old_line", 1}, {"new_line", 1}},
                                   {{"kind", "removed"}, {"text", "\"old\"\t中"}, {"old_line", 2}},
                                   {{"kind", "added"}, {"text", "new\x01\\"}, {"new_line", 2}}}}}));
-  EXPECT_EQ(api.get("/v1/releases/dev/shop/default/a.txt?diff=1..1&output=json").bytes(),
+  EXPECT_EQ(api.get("/v1/releases/dev/shop/default/a.txt?diff=1..1&output=json").body(),
             R"({"from":"1","to":"1","equal":true,"lines":[{"kind":"same","text":"same","old_line":1,"new_line":1},)"
             R"({"kind":"same","text":"\"old\"\t中","old_line":2,"new_line":2}]})");
 }
@@ -261,7 +261,7 @@ TEST(Releases, StreamsADiffOfAMillionLines) {
   api.put("/v1/configs/dev/shop/default/a.txt", "x");
   const auto response = api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2&output=json");
   EXPECT_EQ(response.status, 200u);
-  EXPECT_TRUE(response.stream());
+  EXPECT_TRUE(response.body_producer());
   EXPECT_EQ(api.get("/v1/releases/dev/shop/default/a.txt?diff=1..2").status, 200u);
 }
 
@@ -272,10 +272,10 @@ TEST(Transfer, ImportsAndExportsAZip) {
   EXPECT_EQ(dry.at("published").as_array().size(), 1u);
   EXPECT_EQ(api.get("/v1/configs/dev/shop/default/a.yaml").status, 404u);
   const auto in = api.post("/v1/import/dev/shop?comment=moved", zip);
-  ASSERT_EQ(in.status, 200u) << in.bytes();
+  ASSERT_EQ(in.status, 200u) << in.body();
   const auto out = api.get("/v1/export/dev/shop");
   EXPECT_EQ(out.header("Content-Type"), "application/zip");
-  const auto entries = read_zip(out.bytes(), 1000).value();
+  const auto entries = read_zip(out.body(), 1000).value();
   const auto file = std::ranges::find(entries, "default/a.yaml", &ZipEntry::name);
   ASSERT_NE(file, entries.end());
   EXPECT_EQ(file->content, "a: 1\n");

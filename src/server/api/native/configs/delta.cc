@@ -19,13 +19,13 @@ Task<service::CachedResponsePtr> compute_delta(service::ServiceContext& services
                                         const Release& release) {
   const service::DeltaBaseQuery query{.address = release.address,
                                    .release_number = dictionary.release_number.value_or(release.number - 1),
-                                   .matches = [&](const Release& base) { return base.sha256 == dictionary.sha256; }};
-  const ReleasePtr in_view = service::find_base_in_view(services, instance, query);
+                                   .predicate = [&](const Release& base) { return base.sha256 == dictionary.sha256; }};
+  const ReleasePtr in_view = service::find_delta_base_in_view(services, instance, query);
   // A base in the view can be a gray release, so its difference must not be found by other instances.
-  service::ResponseKey key("dcz");
+  service::ResponseCacheKey key("dcz");
   key.add_parameter(dictionary.sha256).add_parameter(in_view ? "" : std::to_string(query.release_number)).add_source(&release);
   const service::ResponseBuilder build = [&]() -> Result<service::CachedResponse> {
-    const ReleasePtr base = in_view ? in_view : service::find_base_in_history(services, query);
+    const ReleasePtr base = in_view ? in_view : service::find_delta_base_in_history(services, query);
     if (!base) return service::CachedResponse{};
     std::string bytes = http::encode_dcz(service::content_if_public(release), service::content_if_public(*base));
     if (!service::is_delta_worthwhile(bytes.size(), release.content.size())) return service::CachedResponse{};
@@ -42,7 +42,7 @@ std::optional<CompressionDictionary> parse_dictionary_headers(const http::Reques
   const std::string_view available = request.header(http::kAvailableDictionaryHeader);
   if (available.empty() || request.method != http::Method::get) return std::nullopt;
   http::AcceptedEncodings accepted;
-  for (const std::string_view value : request.headers("Accept-Encoding"))
+  for (const std::string_view value : request.header_values("Accept-Encoding"))
     accepted.add(value);
   const auto hash = http::parse_available_dictionary(available);
   if (!hash || !accepted.accepts_dcz()) return std::nullopt;
@@ -57,13 +57,13 @@ std::optional<CompressionDictionary> parse_dictionary_headers(const http::Reques
 Task<http::Response> try_encode_as_delta(service::ServiceContext& services, identity::Owner owner, InstanceIdentity instance,
                                    CompressionDictionary dictionary, Task<http::Response> full_response) {
   http::Response response = co_await std::move(full_response);
-  const Release* const release = response.release();
+  const Release* const release = response.config_release();
   if (release == nullptr || release->content.size() < service::kMinDeltaContentBytes ||
       !service::allows_delta(services, *release))
     co_return response;
   service::CachedResponsePtr delta = co_await compute_delta(services, owner, instance, dictionary, *release);
   if (!delta) co_return response;
-  response.header("Content-Encoding", http::kDczEncoding).header("Vary", "Accept-Encoding, Available-Dictionary");
+  response.add_header("Content-Encoding", http::kDczEncoding).add_header("Vary", "Accept-Encoding, Available-Dictionary");
   set_cached_body(services, response, std::move(delta));
   co_return response;
 }

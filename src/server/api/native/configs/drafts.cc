@@ -18,17 +18,17 @@ Task<Result<http::Response>> get_draft(service::ServiceContext& services, const 
   CO_TRY(Draft draft, co_await service::read_draft(services, ctx, params.address));
   const std::string revision = std::to_string(draft.revision);
   const std::string tag = draft.md5.empty() ? revision + std::string(service::kMaskedEtagSuffix) : revision;
-  const bool not_modified = http::if_none_match_matches(params.if_none_match, tag);
+  const bool not_modified = http::matches_if_none_match(params.if_none_match, tag);
   http::Response response(not_modified ? 304 : 200);
-  response.header("ETag", http::format_etag(tag))
-      .header("X-Config-Revision", revision)
-      .header("X-Config-Base-Version", std::to_string(draft.base_release));
+  response.add_header("ETag", http::format_etag(tag))
+      .add_header("X-Config-Revision", revision)
+      .add_header("X-Config-Base-Version", std::to_string(draft.base_release));
   if (not_modified) co_return response;
-  if (draft.secret) response.header("X-Config-Secret", "true");
+  if (draft.secret) response.add_header("X-Config-Secret", "true");
   mark_untrusted_content(response, media_type(draft.format))
-      .header("X-Config-Format", to_string(draft.format))
-      .header(draft.md5.empty() ? "X-Config-Masked" : "X-Config-Md5", draft.md5.empty() ? "true" : draft.md5)
-      .body(std::move(draft.content));
+      .add_header("X-Config-Format", to_string(draft.format))
+      .add_header(draft.md5.empty() ? "X-Config-Masked" : "X-Config-Md5", draft.md5.empty() ? "true" : draft.md5)
+      .set_body(std::move(draft.content));
   co_return response;
 }
 
@@ -40,7 +40,7 @@ Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceConte
                                                                        {.address = std::move(draft.address),
                                                                         .content = std::move(request.body),
                                                                         .format = draft.format,
-                                                                        .expected = expected,
+                                                                        .expected_revision = expected,
                                                                         .base_release = draft.base_release,
                                                                         .force = draft.force,
                                                                         .allow_empty = draft.allow_empty}));
@@ -51,7 +51,7 @@ Task<Result<Reply<contract::SaveDraftResponse>>> put_draft(service::ServiceConte
                             .valid = !saved.validation_error,
                             .warnings = contract::to_warnings(saved.warnings)};
   if (saved.validation_error) body.problem = contract::ValidationFailure{*saved.validation_error};
-  co_return Reply<contract::SaveDraftResponse>{std::move(body), {.repeated = saved.replayed}};
+  co_return Reply<contract::SaveDraftResponse>{std::move(body), {.replayed = saved.replayed}};
 }
 
 Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -59,7 +59,7 @@ Task<Result<Reply<contract::DiscardDraftResponse>>> discard_draft(service::Servi
   CO_TRY(const auto expected, parse_precondition(request));
   CO_TRY(const service::DraftResult discarded,
          co_await service::discard_draft(services, ctx, draft.address, expected, draft.force));
-  co_return Reply<contract::DiscardDraftResponse>{{discarded.address, discarded.revision}, {.repeated = discarded.replayed}};
+  co_return Reply<contract::DiscardDraftResponse>{{discarded.address, discarded.revision}, {.replayed = discarded.replayed}};
 }
 
 Task<Result<Page<Draft>>> list_drafts(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -70,11 +70,11 @@ Task<Result<Page<Draft>>> list_drafts(service::ServiceContext& services, const s
 }  // namespace
 
 void add_draft_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadDraft, get_draft);
+  routes.add_route(contract::kReadDraft, get_draft);
   routes.add_to_openapi(contract::kReadDraftHead);
-  routes.serve(contract::kSaveDraft, put_draft);
-  routes.serve(contract::kDiscardDraft, discard_draft);
-  routes.serve(contract::kListDrafts, list_drafts);
+  routes.add_route(contract::kSaveDraft, put_draft);
+  routes.add_route(contract::kDiscardDraft, discard_draft);
+  routes.add_route(contract::kListDrafts, list_drafts);
 }
 
 }  // namespace cc::api::native

@@ -19,8 +19,8 @@ Task<Result<contract::ExplainKeyResponse>> explain_for_client(service::ServiceCo
 }  // namespace
 
 void add_explain_routes(RouteRegistry& routes) {
-  routes.serve(contract::kExplainKey, explain_for_client);
-  routes.serve(contract::kBlameConfig, service::blame_config);
+  routes.add_route(contract::kExplainKey, explain_for_client);
+  routes.add_route(contract::kBlameConfig, service::blame_config);
 }
 
 }  // namespace cc::api::native

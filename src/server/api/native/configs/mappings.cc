@@ -46,9 +46,9 @@ Task<Result<Reply<contract::DeleteMappingResponse>>> delete_mapping(service::Ser
 }  // namespace
 
 void add_mapping_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListMappings, list_mappings);
-  routes.serve(contract::kPutMapping, put_mapping);
-  routes.serve(contract::kDeleteMapping, delete_mapping);
+  routes.add_route(contract::kListMappings, list_mappings);
+  routes.add_route(contract::kPutMapping, put_mapping);
+  routes.add_route(contract::kDeleteMapping, delete_mapping);
 }
 
 }  // namespace cc::api::native

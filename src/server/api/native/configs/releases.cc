@@ -29,7 +29,7 @@ Task<Result<http::Response>> get_release(service::ServiceContext& services, cons
   const ReleaseInfo& info = *found.value;
   http::Response response = json_response(
       200, contract::to_json(contract::ReleaseWithContent{info, service::reveal_content(ctx, *found.value)}));
-  set_source_header(found.source, response);
+  set_result_source_header(found.source, response);
   co_return response;
 }
 
@@ -65,14 +65,14 @@ class DiffStream {
     http::Chunk chunk{.bytes = std::exchange(head_, {})};
     chunk.bytes.reserve(http::Chunk::kTargetBytes + 1024);
     if (is_unified_) {
-      chunk.last = !unified_.next(chunk.bytes, http::Chunk::kTargetBytes);
+      chunk.is_last = !unified_.append_next_chunk(chunk.bytes, http::Chunk::kTargetBytes);
       return chunk;
     }
     while (chunk.bytes.size() < http::Chunk::kTargetBytes) {
       const auto line = lines_.next();
       if (!line) {
         chunk.bytes += kEnd;
-        chunk.last = true;
+        chunk.is_last = true;
         return chunk;
       }
       add(chunk.bytes, *line);
@@ -95,7 +95,7 @@ class DiffStream {
 
   const service::DiffContents sides_;
   const Diff diff_;
-  UnifiedDiff unified_;
+  UnifiedDiffWriter unified_;
   Diff::Cursor lines_;
   const bool is_unified_;
   bool first_ = true;
@@ -122,14 +122,14 @@ Task<Result<http::Response>> get_diff(service::ServiceContext& services, const s
            return std::make_shared<DiffStream>(std::move(sides), name, from, to, unified);
          }));
   http::Response response(200);
-  response.header("Content-Type", unified ? "text/plain; charset=utf-8" : "application/json");
-  co_return co_await http::stream_chunks(std::move(response), [text] { return http::make_ready_chunk(text->next()); });
+  response.add_header("Content-Type", unified ? "text/plain; charset=utf-8" : "application/json");
+  co_return co_await http::make_chunked_response(std::move(response), [text] { return http::make_ready_chunk(text->next()); });
 }
 
 Task<Result<http::Response>> history_page(service::ServiceContext& services, const service::RequestContext& ctx, const ConfigAddress& address,
                                           PageRequest page) {
   CO_TRY(auto found, co_await service::list_releases(services, ctx, address, std::move(page)));
-  Page<contract::HistoryEntry> entries{.next = std::move(found.value.next)};
+  Page<contract::HistoryEntry> entries{.next_cursor = std::move(found.value.next_cursor)};
   CO_TRY(const auto gray_contents, co_await service::list_gray_contents(services, ctx, address, found.value.items));
   for (ReleaseInfo& release : found.value.items) {
     contract::HistoryEntry entry{std::move(release)};
@@ -139,7 +139,7 @@ Task<Result<http::Response>> history_page(service::ServiceContext& services, con
     entries.items.push_back(std::move(entry));
   }
   http::Response response = json_response(200, contract::to_json(entries));
-  set_source_header(found.source, response);
+  set_result_source_header(found.source, response);
   co_return response;
 }
 
@@ -168,8 +168,8 @@ Task<Result<Reply<contract::PublishResponse>>> roll_back_config(service::Service
 }  // namespace
 
 void add_release_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadReleases, get_releases);
-  routes.serve(contract::kRollBackConfig, roll_back_config);
+  routes.add_route(contract::kReadReleases, get_releases);
+  routes.add_route(contract::kRollBackConfig, roll_back_config);
 }
 
 }  // namespace cc::api::native

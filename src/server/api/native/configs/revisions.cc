@@ -45,7 +45,7 @@ Result<RevisionWatchParams> parse_revision_watch(service::ServiceContext& servic
   watch_params.after = params.after_revision.value_or(0);
   if (params.wait_timeout) {
     if (!params.after_revision) return fail(errors::WaitWithoutAfter{});
-    TRY(const auto timeout, parse_wait(*params.wait_timeout));
+    TRY(const auto timeout, parse_wait_duration(*params.wait_timeout));
     watch_params.deadline += timeout;
   }
   TRY(watch_params.consistency, parse_consistency(request));
@@ -66,7 +66,7 @@ Task<http::Response> wait_for_revision(service::ServiceContext& services, http::
   service::RevisionWatch watch(services, std::move(session), after);
   while (watch.prepare_wait(deadline))
     co_await watch.async_wait();
-  const auto revision = watch.revision();
+  const auto revision = watch.make_response();
   co_await service::await_propagation(services, services.view.revision());
   co_return revision_response(services, request, revision);
 }
@@ -81,7 +81,7 @@ Task<http::Response> catch_up_with_revision(service::ServiceContext& services, h
 
 Task<http::Response> watch_revisions(service::ServiceContext& services, http::Request& request) {
   auto watch_params = parse_revision_watch(services, request);
-  if (!watch_params) return make_ready_response(http::Response::error(watch_params.error(), request.request_id));
+  if (!watch_params) return make_ready_task(http::Response::error(watch_params.error(), request.request_id));
   watch_params->deadline = request.start_long_poll(watch_params->deadline);
   if (watch_params->consistency.is_requested()) return catch_up_with_revision(services, request, *std::move(watch_params));
   return wait_for_revision(services, request, std::move(watch_params->session), watch_params->after, watch_params->deadline);
@@ -90,12 +90,12 @@ Task<http::Response> watch_revisions(service::ServiceContext& services, http::Re
 }  // namespace
 
 void add_revision_routes(RouteRegistry& routes) {
-  routes.serve_raw(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.context())));
-  routes.serve(contract::kReadRevision, service::describe_revision);
-  routes.serve(contract::kRollBackRevision, roll_back);
-  routes.serve(contract::kListRecentChanges, service::list_recent_changes);
-  routes.serve(contract::kPreviewRollback, service::preview_rollback);
-  routes.serve(contract::kRollBack, roll_back_target);
+  routes.add_raw_route(contract::kWatchRevisions, std::bind_front(watch_revisions, std::ref(routes.services())));
+  routes.add_route(contract::kReadRevision, service::describe_revision);
+  routes.add_route(contract::kRollBackRevision, roll_back);
+  routes.add_route(contract::kListRecentChanges, service::list_recent_changes);
+  routes.add_route(contract::kPreviewRollback, service::preview_rollback);
+  routes.add_route(contract::kRollBack, roll_back_target);
 }
 
 }  // namespace cc::api::native

@@ -15,7 +15,7 @@ class RevisionWatch : public testing::Test {
     return "/v1/revisions?after=" + std::to_string(revision) + "&wait=" + wait;
   }
   static Revision revision_in(const http::Response& response) {
-    EXPECT_EQ(response.status, 200u) << response.bytes();
+    EXPECT_EQ(response.status, 200u) << response.body();
     return json_body(response).at("revision").to_number<Revision>();
   }
 
@@ -38,18 +38,18 @@ TEST_F(RevisionWatch, EndsWithEveryKindOfCommit) {
       [&] { return api.put("/v1/environments/prod", R"({"description":"x"})"); },
       [&] { return api.put("/v1/applications/shop", R"({"description":"x"})"); }};
   for (const auto& change : changes) {
-    auto watch_params = api.start(Method::get, after(latest()));
+    auto watch_params = api.start_request(Method::get, after(latest()));
     EXPECT_FALSE(watch_params->done());
     const auto response = change();
-    ASSERT_LT(response.status, 300u) << response.bytes();
-    EXPECT_EQ(revision_in(watch_params->value()), latest());
+    ASSERT_LT(response.status, 300u) << response.body();
+    EXPECT_EQ(revision_in(watch_params->wait_for_result()), latest());
   }
 }
 
 TEST_F(RevisionWatch, ReturnsTheRevisionOfTheClientAfterATimeout) {
-  auto watch_params = api.start(Method::get, after(latest() + 7, "5ms"));
+  auto watch_params = api.start_request(Method::get, after(latest() + 7, "5ms"));
   api.node.clock().advance(std::chrono::milliseconds(5));
-  EXPECT_EQ(revision_in(watch_params->value()), latest() + 7);
+  EXPECT_EQ(revision_in(watch_params->wait_for_result()), latest() + 7);
   EXPECT_EQ(revision_in(api.get(after(latest(), "0s"))), latest());
   EXPECT_EQ(api.node.view().waiter_count(), 0u);
 }
@@ -57,22 +57,22 @@ TEST_F(RevisionWatch, ReturnsTheRevisionOfTheClientAfterATimeout) {
 TEST_F(RevisionWatch, EndsWithTheSessionAndWithTheNode) {
   api.node.create_user("zhang", {});
   const std::string token = api.node.make_bearer_token("zhang");
-  auto watch_params = api.start(Method::get, after(latest()), "", {}, token);
+  auto watch_params = api.start_request(Method::get, after(latest()), "", {}, token);
   log::Command command;
   command.mutable_revoke_token()->set_token_id(api.node.last_token_id());
   command.mutable_revoke_token()->set_user("zhang");
   command.mutable_revoke_token()->set_expires_ms(
       (api.node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
   api.node.must_propose(std::move(command));
-  EXPECT_EQ(watch_params->value().status, 401u);
+  EXPECT_EQ(watch_params->wait_for_result().status, 401u);
 
-  auto last = api.start(Method::get, after(latest()));
-  service::cancel_all_waits(api.node.context());
-  EXPECT_EQ(revision_in(last->value()), latest());
+  auto last = api.start_request(Method::get, after(latest()));
+  service::cancel_all_waits(api.node.services());
+  EXPECT_EQ(revision_in(last->wait_for_result()), latest());
 }
 
 TEST_F(RevisionWatch, WaitsForTheLargestNumber) {
-  auto watch_params = api.start(Method::get, "/v1/revisions?after=18446744073709551615&wait=30s");
+  auto watch_params = api.start_request(Method::get, "/v1/revisions?after=18446744073709551615&wait=30s");
   api.put("/v1/configs/dev/shop/default/a", "1");
   EXPECT_FALSE(watch_params->done());
   watch_params->cancel();
@@ -86,10 +86,10 @@ TEST_F(RevisionWatch, RejectsInvalidParameters) {
 }
 
 TEST_F(RevisionWatch, SupportsReadConsistency) {
-  auto watch_params = api.start(Method::get, "/v1/revisions?min_revision=" + std::to_string(latest() + 1));
+  auto watch_params = api.start_request(Method::get, "/v1/revisions?min_revision=" + std::to_string(latest() + 1));
   EXPECT_FALSE(watch_params->done());
   api.put("/v1/configs/dev/shop/default/a", "1");
-  EXPECT_EQ(revision_in(watch_params->value()), latest());
+  EXPECT_EQ(revision_in(watch_params->wait_for_result()), latest());
 }
 
 }  // namespace

@@ -25,10 +25,10 @@ class SnapshotPoll {
   Task<Result<http::Response>> run() {
     CO_TRY(ctx_, authenticate(services_, request_, FingerprintSource::handler));
     CO_TRYV(decode_request(contract::kFollowConfigs, request_, {}, &params_, ctx_));
-    CO_TRY(const std::chrono::milliseconds wait, parse_wait(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
+    CO_TRY(const std::chrono::milliseconds wait, parse_wait_duration(params_.wait_timeout.empty() ? "0s" : params_.wait_timeout));
     const SteadyTime deadline = services_.clock.now() + wait;
     if (service::is_selection_expensive(services_, ctx_, service::make_sources_request(services_, ctx_, params_)) &&
-        request_.try_defer())
+        request_.try_defer_to_background())
       co_return http::Response();
     // Only a node that has all changes can tell that the program's snapshot is not newer than its own.
     if (!params_.after_cursor.empty() && !service::parse_snapshot_cursor(services_, params_.after_cursor)) CO_TRYV(co_await catch_up());
@@ -62,7 +62,7 @@ class SnapshotPoll {
       std::vector<view::WatchKey> configs;
       for (std::string& address : service::snapshot_addresses(snapshot_))
         configs.push_back({.address = std::move(address), .after_revision = snapshot_.view_revision});
-      instance.add(services_, requester(), configs, service::PollRequest::Kind::long_poll);
+      instance.track(services_, requester(), configs, service::PollRequest::Kind::long_poll);
     }
     service::Watch watch(services_, ctx_.session, ctx_.instance,
                          service::snapshot_watch_keys(services_, ctx_, params_, snapshot_), std::move(instance));
@@ -79,7 +79,7 @@ class SnapshotPoll {
         ctx_.deadline = services_.clock.now() + services_.request_timeout;
         CO_TRY(snapshot_, co_await service::take_snapshot(services_, ctx_, params_));
         if (snapshot_.cursor.release_hashes != client_cursor.release_hashes) co_return true;
-        watch.advance(snapshot_.view_revision);
+        watch.advance_to(snapshot_.view_revision);
       }
       if (services_.clock.now() >= deadline || services_.cluster->is_stale() || services_.timeline != client_cursor.timeline)
         co_return false;
@@ -88,11 +88,11 @@ class SnapshotPoll {
 
   Task<Result<http::Response>> respond() {
     const bool is_start = params_.applied_cursor.empty() && params_.refusal_reason.empty();
-    service::record_reads(services_, requester(), service::snapshot_addresses(snapshot_), is_start);
-    CachedBodySpec body{.cache_key = service::ResponseKey("snapshot"),
+    service::record_instance_reads(services_, requester(), service::snapshot_addresses(snapshot_), is_start);
+    CachedBodySpec body{.cache_key = service::ResponseCacheKey("snapshot"),
                     .owner = ctx_.owner(),
                     .estimated_bytes = kParseCostFactor * service::estimate_merge_bytes(*snapshot_.selection, params_.resolve_placeholders),
-                    .build = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
+                    .build_body = [this] { return service::render_snapshot_json(ctx_, snapshot_, params_.resolve_placeholders); }};
     body.cache_key.add_parameter(params_.resolve_placeholders ? "resolved" : "").add_sources(snapshot_.selection->cache_key);
     body.cache_key.add_version(snapshot_.cursor.to_string());
     auto response = co_await make_cached_response(services_, request_, http::Response::json(200, {}), std::move(body));
@@ -106,7 +106,7 @@ class SnapshotPoll {
   http::Request& request_;
   service::RequestContext ctx_;
   contract::SnapshotRequest params_;
-  service::Snapshot snapshot_;
+  service::ConfigSnapshot snapshot_;
 };
 
 Task<http::Response> follow_configs(service::ServiceContext& services, http::Request& request) {
@@ -120,9 +120,9 @@ Task<http::Response> follow_configs(service::ServiceContext& services, http::Req
 }  // namespace
 
 void add_snapshot_routes(RouteRegistry& routes) {
-  routes.serve_raw(
+  routes.add_raw_route(
       contract::kFollowConfigs,
-      [&services = routes.context()](http::Request& request) { return follow_configs(services, request); },
+      [&services = routes.services()](http::Request& request) { return follow_configs(services, request); },
       http::HandlerCost::bounded);
 }
 

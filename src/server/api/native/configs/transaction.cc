@@ -20,11 +20,11 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
       if (release == nullptr || release->deleted()) co_return fail(errors::ConfigToDeleteNotFound{.key = address});
     }
     transaction.writes.push_back({.address = std::move(write.address),
-                                  .remove = write.remove,
+                                  .is_deletion = write.remove,
                                   .content = std::move(write.content).value_or(""),
                                   .format = write.format,
                                   .flags = {},
-                                  .expected = write.if_match,
+                                  .expected_revision = write.if_match,
                                   .draft_revision = write.draft_revision,
                                   .allow_empty = write.allow_empty.value_or(false)});
   }
@@ -35,8 +35,8 @@ Task<Result<Reply<contract::CommitResponse>>> handle_write_configs(service::Serv
 }  // namespace
 
 void add_transaction_routes(RouteRegistry& routes) {
-  routes.serve(contract::kWriteConfigs, handle_write_configs,
-               {.limits = {.max_bytes = routes.context().limits.max_transfer_bytes, .max_values = 10 * contract::WriteConfigsRequest::kMaxWrites}});
+  routes.add_route(contract::kWriteConfigs, handle_write_configs,
+               {.json_limits = {.max_bytes = routes.services().limits.max_transfer_bytes, .max_values = 10 * contract::WriteConfigsRequest::kMaxWrites}});
 }
 
 }  // namespace cc::api::native

@@ -18,7 +18,7 @@ Revision commit_revision(const http::Response& response) {
 
 std::string read_content(TestApi& api, const std::string& key) {
   const auto response = api.get("/v1/configs/" + key);
-  return response.status == 200 ? std::string(response.bytes()) : std::to_string(response.status);
+  return response.status == 200 ? std::string(response.body()) : std::to_string(response.status);
 }
 
 TEST(Transaction, PublishesAndDeletesInOneCommit) {
@@ -28,7 +28,7 @@ TEST(Transaction, PublishesAndDeletesInOneCommit) {
     {"key": "dev/shop/default/a.yaml", "content": "a: 1\n"},
     {"key": "dev/pay/default/b", "content": "{}", "format": "json"},
     {"key": "dev/shop/default/old.txt", "delete": true}]})");
-  ASSERT_EQ(response.status, 200u) << response.bytes();
+  ASSERT_EQ(response.status, 200u) << response.body();
   const auto published = json_body(response).at("published").as_array();
   ASSERT_EQ(published.size(), 3u);
   for (const auto& config : published)
@@ -69,8 +69,8 @@ TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
   };
   for (const Case& test_case : cases) {
     const auto response = api.post(kConfigs, others(test_case.last));
-    EXPECT_EQ(response.status, test_case.status) << response.bytes();
-    EXPECT_THAT(std::string(response.bytes()), HasSubstr(test_case.message));
+    EXPECT_EQ(response.status, test_case.status) << response.body();
+    EXPECT_THAT(std::string(response.body()), HasSubstr(test_case.message));
     EXPECT_EQ(read_content(api, "dev/shop/default/new.txt"), "404") << test_case.last;
   }
   EXPECT_EQ(read_content(api, "dev/shop/default/a.yaml"), "a: 2\n");
@@ -81,7 +81,7 @@ class SeveralDrafts : public testing::Test {
   // An item that publishes the current draft.
   std::string save(const std::string& name, const std::string& content, const std::string& more = "") {
     const auto saved = api.put("/v1/drafts/dev/shop/default/" + name, content);
-    EXPECT_EQ(saved.status, 200u) << saved.bytes();
+    EXPECT_EQ(saved.status, 200u) << saved.body();
     return R"({"key": "dev/shop/default/)" + name + R"(", "draft_revision": )" +
            std::to_string(commit_revision(saved)) + more + "}";
   }
@@ -97,7 +97,7 @@ TEST_F(SeveralDrafts, ArePublishedInOneCommit) {
   api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n");
   const auto response = publish(
       {save("a.yaml", "a: 2\n"), save("b.json", "{}"), R"({"key": "dev/shop/default/c", "content": "beside them"})"});
-  ASSERT_EQ(response.status, 200u) << response.bytes();
+  ASSERT_EQ(response.status, 200u) << response.body();
   for (const auto& config : json_body(response).at("published").as_array())
     EXPECT_EQ(config.at("revision").to_number<Revision>(), commit_revision(response));
   EXPECT_EQ(content("a.yaml"), "a: 2\n");
@@ -110,8 +110,8 @@ TEST_F(SeveralDrafts, AreAllKeptIfOneHasChangedOrIsInvalid) {
   const std::string seen = save("a.yaml", "a: 1\n"), other = save("b.yaml", "b: 1\n");
   save("a.yaml", "a: 2\n");
   const auto late = publish({other, seen});
-  EXPECT_EQ(late.status, 412u) << late.bytes();
-  EXPECT_THAT(std::string(late.bytes()), HasSubstr("dev/shop/default/a.yaml"));
+  EXPECT_EQ(late.status, 412u) << late.body();
+  EXPECT_THAT(std::string(late.body()), HasSubstr("dev/shop/default/a.yaml"));
   const auto parse_error = publish({other, save("a.yaml", "a: [")});
   EXPECT_EQ(parse_error.status, 400u);
   EXPECT_THAT(error_message(parse_error), HasReason("syntax_error", {{"context", "dev/shop/default/a.yaml"}}));

@@ -15,7 +15,7 @@ namespace {
 
 Task<Result<http::Chunk>> next_export_chunk(service::ServiceContext& services, identity::Owner owner, service::ExportStreamPtr exporter) {
   CO_TRY(std::string bytes, co_await service::read_export_chunk(services, std::move(owner), *exporter, http::Chunk::kTargetBytes));
-  co_return http::Chunk{.bytes = std::move(bytes), .last = exporter->is_finished()};
+  co_return http::Chunk{.bytes = std::move(bytes), .is_last = exporter->is_finished()};
 }
 
 Task<Result<http::Response>> send_export(service::ServiceContext& services, const service::RequestContext& ctx,
@@ -25,8 +25,8 @@ Task<Result<http::Response>> send_export(service::ServiceContext& services, cons
   // One chunk, the config at its end, and the buffers of the compression.
   CO_TRYV(request.reserve_response_memory(2 * http::Chunk::kTargetBytes + exporter->max_config_bytes()));
   http::Response response(200);
-  response.header("Content-Type", "application/zip");
-  co_return co_await http::stream_chunks(
+  response.add_header("Content-Type", "application/zip");
+  co_return co_await http::make_chunked_response(
       std::move(response), [&services, owner = ctx.owner(), exporter] { return next_export_chunk(services, owner, exporter); });
 }
 
@@ -39,11 +39,11 @@ std::vector<std::string> printable_names(std::vector<std::string> names) {
 contract::ImportResponse to_import_response(const service::ImportResult& result, bool is_migration) {
   contract::ImportResponse response{.revision = result.revision,
                            .published = {},
-                           .deleted = printable_names(result.deleted),
+                           .deleted = printable_names(result.deleted_addresses),
                            .skipped_files = printable_names(result.ignored_files),
                            .imported_as_text = printable_names(result.imported_as_text),
                            .revisions_compared = result.revisions_compared,
-                           .retained = is_migration ? std::optional(printable_names(result.skipped)) : std::nullopt,
+                           .retained = is_migration ? std::optional(printable_names(result.skipped_addresses)) : std::nullopt,
                            .rejection = result.rejection,
                            .emergency = result.emergency,
                            .rollout = result.rollout,
@@ -62,7 +62,7 @@ contract::ImportResponse to_import_response(const service::ImportResult& result,
                                .unchanged = published.unchanged,
                                .format = published.format,
                                .rollout_skip_reason = published.rollout_skip_reason});
-    if (const auto found = result.plain_secrets.find(published.address); found != result.plain_secrets.end())
+    if (const auto found = result.plaintext_secrets.find(published.address); found != result.plaintext_secrets.end())
       response.published.back().plaintext_secrets = found->second;
   }
   return response;
@@ -77,29 +77,29 @@ Task<Result<Reply<contract::ImportResponse>>> receive_import(service::ServiceCon
   set_fingerprints(ctx, services, request);  // without the zip: the service adds its files
   const bool is_migration = params.params.migration;
   CO_TRY(const service::ImportResult result, co_await service::import_configs(services, ctx, std::move(params.params)));
-  co_return Reply{to_import_response(result, is_migration), ctx.dry_run ? ReplyHead{} : make_change_head(result)};
+  co_return Reply{to_import_response(result, is_migration), ctx.dry_run ? ReplyHead{} : make_publish_reply_head(result)};
 }
 
 Task<Result<Reply<contract::Empty>>> mark_import_steps(service::ServiceContext& services, const service::RequestContext& ctx,
                                                          contract::PutImportMarksRequest marks) {
   CO_TRY(const auto result, co_await service::put_import_marks(services, ctx, std::move(marks)));
-  co_return Reply{contract::Empty{}, {.repeated = result.replayed}};
+  co_return Reply{contract::Empty{}, {.replayed = result.replayed}};
 }
 
 }  // namespace
 
 void add_transfer_routes(RouteRegistry& routes) {
-  routes.serve(contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
+  routes.add_route(contract::kExportEnvironment, [](service::ServiceContext& services, const service::RequestContext& ctx,
                                                 contract::EnvironmentRef target, http::Request& request) {
     return send_export(services, ctx, {.environment = std::move(target.name), .application = {}}, request);
   });
-  routes.serve(contract::kExportApplication, send_export);
-  routes.serve(contract::kListMigratedConfigs, service::list_migrated_configs);
-  routes.serve(contract::kListImportMarks, service::list_import_marks);
-  routes.serve(contract::kPutImportMarks, mark_import_steps);
-  routes.serve(contract::kImportEnvironment, receive_import<contract::ImportEnvironmentRequest>,
+  routes.add_route(contract::kExportApplication, send_export);
+  routes.add_route(contract::kListMigratedConfigs, service::list_migrated_configs);
+  routes.add_route(contract::kListImportMarks, service::list_import_marks);
+  routes.add_route(contract::kPutImportMarks, mark_import_steps);
+  routes.add_route(contract::kImportEnvironment, receive_import<contract::ImportEnvironmentRequest>,
                {.fingerprint_source = FingerprintSource::handler});
-  routes.serve(contract::kImportApplication, receive_import<contract::ImportApplicationRequest>,
+  routes.add_route(contract::kImportApplication, receive_import<contract::ImportApplicationRequest>,
                {.fingerprint_source = FingerprintSource::handler});
 }
 

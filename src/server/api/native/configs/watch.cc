@@ -27,7 +27,7 @@ Result<WatchParams> parse_watch_body(service::ServiceContext& services, const ht
   TRYV(decode_request(contract::kWatch, request, kWatchLimits, &params, ctx));
   std::chrono::milliseconds wait{0};
   if (!params.wait_timeout.empty()) {
-    TRY(wait, parse_wait(params.wait_timeout));
+    TRY(wait, parse_wait_duration(params.wait_timeout));
   }
   TRY(const service::ReadConsistency consistency, parse_consistency(request));
   WatchParams watch_params{.session = std::move(ctx.session),
@@ -57,23 +57,23 @@ std::string changes_json(const service::Watch::Changes& found) {
   contract::WatchResponse body{.revision = found.revision};
   body.changes.reserve(found.releases.size());
   for (const ReleasePtr& release : found.releases)
-    body.changes.push_back(to_change_record(*release));
+    body.changes.push_back(to_watch_event(*release));
   return json::serialize(contract::to_json(body));
 }
 
 // The name has only the first release, so that the answer after the next import replaces this one.
-service::ResponseKey changes_cache_key(const service::Watch::Changes& found) {
-  service::ResponseKey all_sources;
+service::ResponseCacheKey changes_cache_key(const service::Watch::Changes& found) {
+  service::ResponseCacheKey all_sources;
   for (const ReleasePtr& release : found.releases)
     all_sources.add_source(release.get());
-  service::ResponseKey key("changes");
+  service::ResponseCacheKey key("changes");
   key.add_source(found.releases.front().get()).add_parameter(std::to_string(found.releases.size()));
   key.add_version(found.revision).add_version(all_sources.name()).add_version(all_sources.version());
   return key;
 }
 
 Task<http::Response> build_changes_response(service::ServiceContext& services, http::Request& request, service::Watch& watch) {
-  const auto found = watch.changes(kChangesPerResponse);
+  const auto found = watch.collect_changes(kChangesPerResponse);
   if (std::ranges::any_of(found.releases, service::exposes_secret)) {
     service::RequestContext ctx = make_unauthenticated_context(services, request);
     ctx.caller = watch.caller();
@@ -81,27 +81,27 @@ Task<http::Response> build_changes_response(service::ServiceContext& services, h
   }
   const bool is_shared = found.releases.size() > kMaxUnsharedChanges;
   http::Response head = http::Response::json(200, is_shared ? std::string() : changes_json(found));
-  head.header(contract::kTimelineHeader, services.timeline);
+  head.add_header(contract::kTimelineHeader, services.timeline);
   set_purged_revision_header(services, head);
-  head.header("X-Config-Revision", std::to_string(services.view.revision()));
+  head.add_header("X-Config-Revision", std::to_string(services.view.revision()));
   if (!is_shared) co_return head;
   auto response = co_await make_cached_response(services, request, std::move(head),
                                            {.cache_key = changes_cache_key(found),
                                             .owner = watch.caller()->owner(request.remote_address),
                                             .estimated_bytes = found.releases.size() * service::kResponseBytesPerItem,
-                                            .build = [&] { return changes_json(found); }});
+                                            .build_body = [&] { return changes_json(found); }});
   co_return response ? *std::move(response) : http::Response::error(response.error(), request.request_id);
 }
 
 }  // namespace
 
 void add_watch_routes(RouteRegistry& routes) {
-  service::ServiceContext& services = routes.context();
-  routes.serve_raw(
+  service::ServiceContext& services = routes.services();
+  routes.add_raw_route(
       contract::kWatch,
       [&services](http::Request& request) {
         auto watch_params = parse_watch_body(services, request);
-        if (watch_params && !services.view.is_cheap_to_scan(watch_params->watch_keys) && request.try_defer()) return make_ready_response({});
+        if (watch_params && !services.view.is_cheap_to_scan(watch_params->watch_keys) && request.try_defer_to_background()) return make_ready_task({});
         return wait_or_stream(services, request, std::move(watch_params), build_changes_response);
       },
       http::HandlerCost::bounded);

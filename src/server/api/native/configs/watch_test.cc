@@ -42,12 +42,12 @@ class Watch : public testing::Test {
  protected:
   std::string publish(const std::string& name, const std::string& content = "x") {
     const auto response = api.put("/v1/configs/dev/shop/default/" + name, content);
-    EXPECT_LT(response.status, 300u) << response.bytes();
+    EXPECT_LT(response.status, 300u) << response.body();
     return revision_in(response);
   }
   auto listen(const http::Response& response, Reader& reader) {
     return api.node.start([](const http::Response& from, Reader& to) -> Task<bool> {
-      co_await from.stream()(to);
+      co_await from.body_producer()(to);
       co_return true;
     }(response, reader));
   }
@@ -57,20 +57,20 @@ class Watch : public testing::Test {
 
 TEST_F(Watch, AnswersAPollAfterTheNextPublish) {
   const auto first = publish("a", "1");
-  auto poll = api.start(Method::get, kWatched + "?after=" + first + "&wait=30s");
+  auto poll = api.start_request(Method::get, kWatched + "?after=" + first + "&wait=30s");
   EXPECT_FALSE(poll->done());
   const auto second = publish("a", "2");
-  const auto response = poll->value();
+  const auto response = poll->wait_for_result();
   EXPECT_EQ(response.status, 200u);
-  EXPECT_EQ(response.bytes(), "2");
+  EXPECT_EQ(response.body(), "2");
   EXPECT_EQ(response.header("X-Config-Revision"), second);
 }
 
 TEST_F(Watch, AnswersAPollAfterADeletion) {
   const auto first = publish("a");
-  auto poll = api.start(Method::get, kWatched + "?after=" + first + "&wait=30s");
+  auto poll = api.start_request(Method::get, kWatched + "?after=" + first + "&wait=30s");
   const auto deleted = revision_in(api.send(Method::delete_, kWatched));
-  const auto response = poll->value();
+  const auto response = poll->wait_for_result();
   EXPECT_EQ(response.status, 404u);
   EXPECT_EQ(response.header("X-Config-Deleted"), "true");
   EXPECT_EQ(response.header("X-Config-Revision"), deleted);
@@ -83,7 +83,7 @@ TEST_F(Watch, Returns304WithTheLatestRevisionAfterATimeout) {
   const auto response = api.get(kWatched + "?after=" + watched);
   EXPECT_EQ(response.status, 304u);
   EXPECT_EQ(response.header("X-Config-Revision"), other);
-  EXPECT_EQ(api.get(kWatched + "?after=0").bytes(), "x");
+  EXPECT_EQ(api.get(kWatched + "?after=0").body(), "x");
 }
 
 TEST_F(Watch, ReportsThatAConfigNeverExisted) {
@@ -121,10 +121,10 @@ TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
 TEST_F(Watch, WaitsForTheFirstChangeOfSeveralConfigs) {
   const auto at = publish("a");
   auto watch =
-      api.start(Method::post, "/v1/watch", R"({"wait":"30s","items":[{"prefix":"dev/shop/","revision":)" + at + "}]}");
+      api.start_request(Method::post, "/v1/watch", R"({"wait":"30s","items":[{"prefix":"dev/shop/","revision":)" + at + "}]}");
   EXPECT_FALSE(watch->done());
   publish("new");
-  const auto response = json_body(watch->value());
+  const auto response = json_body(watch->wait_for_result());
   ASSERT_EQ(response.at("changes").as_array().size(), 1u);
   EXPECT_EQ(response.at("changes").as_array()[0].as_object().at("key").as_string(), "dev/shop/default/new");
 }
@@ -147,8 +147,8 @@ TEST_F(Watch, StreamsEachChange) {
   const auto response = api.get(kWatched, {{"Accept", "text/event-stream"}});
   EXPECT_EQ(response.status, 200u);
   EXPECT_EQ(response.header("Content-Type"), "text/event-stream");
-  ASSERT_TRUE(response.stream());
-  Reader reader(api.node.context().io);
+  ASSERT_TRUE(response.body_producer());
+  Reader reader(api.node.services().io);
   auto stream = listen(response, reader);
   ASSERT_EQ(reader.chunks.size(), 1u);
   EXPECT_THAT(reader.chunks[0],
@@ -165,7 +165,7 @@ TEST_F(Watch, ContinuesAStreamAfterTheLastEvent) {
   publish("a", "1");
   const auto seen = publish("a", "2");
   const auto response = api.get(kWatched, {{"Accept", "text/event-stream"}, {"Last-Event-ID", seen}});
-  Reader reader(api.node.context().io);
+  Reader reader(api.node.services().io);
   auto stream = listen(response, reader);
   EXPECT_TRUE(reader.chunks.empty());
   const auto third = publish("a", "3");
@@ -175,7 +175,7 @@ TEST_F(Watch, ContinuesAStreamAfterTheLastEvent) {
 
 TEST_F(Watch, SendsOnlyTheLatestReleaseToASlowClient) {
   const auto response = api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})", {{"Accept", "text/event-stream"}});
-  Reader reader(api.node.context().io);
+  Reader reader(api.node.services().io);
   reader.slow = true;
   auto stream = listen(response, reader);
   publish("first");
@@ -208,12 +208,12 @@ TEST_F(Watch, LetsOtherRequestsRunDuringALongStream) {
   }
   api.node.view().update(view::pack(events), before + 2'000);
   const auto response = api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})", {{"Accept", "text/event-stream"}});
-  Reader reader(api.node.context().io);
+  Reader reader(api.node.services().io);
   std::set<std::size_t> seen;  // number of chunks at each turn of another task
   int turns = 0;
   std::function<void()> turn = [&] {
     seen.insert(reader.chunks.size());
-    if (++turns < 100) asio::post(api.node.context().io, turn);
+    if (++turns < 100) asio::post(api.node.services().io, turn);
   };
   turn();
   auto stream = listen(response, reader);
@@ -233,7 +233,7 @@ TEST_F(Watch, SendsAnIdOnlyWithTheLastChangeOfARevision) {
   }
   const auto revision = api.node.must_propose(std::move(command)).revision();
   const auto response = api.post("/v1/watch", R"({"items":[{"prefix":"dev/"}]})", {{"Accept", "text/event-stream"}});
-  Reader reader(api.node.context().io);
+  Reader reader(api.node.services().io);
   auto stream = listen(response, reader);
   ASSERT_EQ(reader.chunks.size(), 1u);
   EXPECT_THAT(reader.chunks[0], StartsWith("event: published\n"));
@@ -243,13 +243,13 @@ TEST_F(Watch, SendsAnIdOnlyWithTheLastChangeOfARevision) {
 TEST_F(Watch, EndsAStreamWithItsClientOrToken) {
   publish("a");
   const auto response = api.get(kWatched, {{"Accept", "text/event-stream"}});
-  Reader gone(api.node.context().io);
+  Reader gone(api.node.services().io);
   gone.gone = true;
-  EXPECT_TRUE(listen(response, gone)->value());
+  EXPECT_TRUE(listen(response, gone)->wait_for_result());
 
   const std::string token = api.node.make_bearer_token("admin");
   const auto other = api.get(kWatched, {{"Accept", "text/event-stream"}}, token);
-  Reader reader(api.node.context().io);
+  Reader reader(api.node.services().io);
   auto stream = listen(other, reader);
   EXPECT_FALSE(stream->done());
   log::Command command;
@@ -258,7 +258,7 @@ TEST_F(Watch, EndsAStreamWithItsClientOrToken) {
   command.mutable_revoke_token()->set_expires_ms(
       (api.node.clock().wall_time() + std::chrono::hours(1)).time_since_epoch().count());
   api.node.must_propose(std::move(command));
-  EXPECT_TRUE(stream->value());
+  EXPECT_TRUE(stream->wait_for_result());
 }
 
 TEST_F(Watch, FreesTheRequestBodyWhileWaiting) {
@@ -272,7 +272,7 @@ TEST_F(Watch, FreesTheRequestBodyWhileWaiting) {
       request.add_header(name, value);
     request.body = R"({"wait":"30s","items":[{"prefix":"dev/none/"}]})";
     ASSERT_TRUE(request.body_reservation.try_grow_to(usage.request_memory, request.body.size(), usage.request_memory.max_bytes));
-    auto response = api.start(request);
+    auto response = api.start_request(request);
     EXPECT_EQ(response->done(), !headers.empty()) << "a stream's head is sent at once";
     EXPECT_EQ(request.body, "");
     EXPECT_EQ(usage.request_memory.used_bytes, 0u);

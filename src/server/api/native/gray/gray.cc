@@ -35,9 +35,9 @@ Task<std::vector<GrayReleaseResponse>> with_instances(ServiceContext& services, 
   }
   std::map<std::pair<std::string, std::string>, InstanceStateCounts> states;  // by key and name
   std::set<std::string> watched;
-  for (const service::InstanceCount& item : counts->items) {
-    states[{item.address, item.gray_name}] += item.states;
-    if (item.states.total() > item.states.unknown) watched.insert(item.address);
+  for (const service::ReleaseInstanceCounts& item : counts->items) {
+    states[{item.address, item.gray_name}] += item.state_counts;
+    if (item.state_counts.total() > item.state_counts.unknown) watched.insert(item.address);
   }
   std::vector<GrayReleaseResponse> response;
   for (const GrayRelease& item : releases) {
@@ -82,8 +82,8 @@ Task<Result<Reply<contract::AbandonGrayReleaseResponse>>> abandon_gray(ServiceCo
   CO_TRY(const service::PublishResult change,
          co_await service::abandon_gray_release(services, ctx, end.gray.address, end.gray.name, end.comment, expected));
   co_return Reply{
-      contract::AbandonGrayReleaseResponse{end.gray.address.to_string(), end.gray.name, change.revision, change.grouped_configs},
-      {.repeated = change.replayed}};
+      contract::AbandonGrayReleaseResponse{end.gray.address.to_string(), end.gray.name, change.revision, change.gray_group_configs},
+      {.replayed = change.replayed}};
 }
 
 Task<Result<contract::ListGrayReleasesResponse>> list_gray(ServiceContext& services, const RequestContext& ctx, contract::GrayFilter filter) {
@@ -114,13 +114,13 @@ Result<service::GrayChange> make_gray_change(const std::string& name, const cont
 
 void add_gray_routes(RouteRegistry& routes) {
   // JSON needs up to six bytes for each byte of the content.
-  const JsonLimits limits{.max_bytes = 6 * routes.context().limits.max_content_bytes + (1U << 20), .max_values = 3000};
-  routes.serve(contract::kListGrayReleases, list_gray);
-  routes.serve(contract::kPutGrayRelease, put_gray, {.limits = limits});
-  routes.serve(contract::kPreviewGrayRelease, service::preview_gray_release,
-               {.limits = {.max_bytes = 1U << 20, .max_values = 3000}});
-  routes.serve(contract::kPromoteGrayRelease, promote_gray);
-  routes.serve(contract::kAbandonGrayRelease, abandon_gray);
+  const JsonLimits limits{.max_bytes = 6 * routes.services().limits.max_content_bytes + (1U << 20), .max_values = 3000};
+  routes.add_route(contract::kListGrayReleases, list_gray);
+  routes.add_route(contract::kPutGrayRelease, put_gray, {.json_limits = limits});
+  routes.add_route(contract::kPreviewGrayRelease, service::preview_gray_release,
+               {.json_limits = {.max_bytes = 1U << 20, .max_values = 3000}});
+  routes.add_route(contract::kPromoteGrayRelease, promote_gray);
+  routes.add_route(contract::kAbandonGrayRelease, abandon_gray);
 }
 
 }  // namespace cc::api::native

@@ -8,7 +8,7 @@
 namespace cc::api::native {
 
 void add_rollout_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadRollout,
+  routes.add_route(contract::kReadRollout,
                [](service::ServiceContext& services, const service::RequestContext& ctx, contract::ReadRolloutRequest target) {
                  return service::read_rollout(services, ctx, std::move(target.name));
                });

@@ -28,10 +28,10 @@ struct AuditExport {
 
 // The time limit of a request applies to each chunk. The caller's permissions may change during a long export.
 Task<Result<Page<AuditRecord>>> next_records(AuditExport& audit_export) {
-  CO_TRY(audit_export.ctx.caller, audit_export.ctx.session->caller(audit_export.services.user_directory, audit_export.services.clock.wall_time()));
+  CO_TRY(audit_export.ctx.caller, audit_export.ctx.session->resolve_caller(audit_export.services.user_directory, audit_export.services.clock.wall_time()));
   audit_export.ctx.deadline = audit_export.services.clock.now() + audit_export.services.request_timeout;
   CO_TRY(auto found, co_await service::list_audit_records(audit_export.services, audit_export.ctx, audit_export.filter,
-                                                     {.limit = kRecordsPerChunk, .cursor = audit_export.page.next}));
+                                                     {.limit = kRecordsPerChunk, .cursor = audit_export.page.next_cursor}));
   co_return std::move(found.value);
 }
 
@@ -40,7 +40,7 @@ Task<Result<Page<AuditRecord>>> next_records(AuditExport& audit_export) {
 Task<> stream_audit_export(std::shared_ptr<AuditExport> audit_export, http::StreamWriter& writer) {
   for (;;) {
     if (!audit_export->page.items.empty() && !co_await writer.write(to_json_lines(audit_export->page.items))) co_return;
-    if (audit_export->page.next.empty()) co_return;
+    if (audit_export->page.next_cursor.empty()) co_return;
     auto next = co_await next_records(*audit_export);
     if (!next) {
       const json::object line{{"error", error_to_json(next.error())}};
@@ -55,28 +55,28 @@ Task<Result<http::Response>> export_audit_log(service::ServiceContext& services,
   CO_TRY(auto page, co_await service::list_audit_records(services, ctx, filter, {.limit = kRecordsPerChunk, .cursor = {}}));
   auto audit_export = std::make_shared<AuditExport>(services, std::move(ctx), std::move(filter), std::move(page.value));
   http::Response response(200);
-  set_source_header(page.source, response);
-  response.header("Content-Type", contract::kAuditExportType);
-  response.stream([audit_export](http::StreamWriter& writer) { return stream_audit_export(audit_export, writer); });
+  set_result_source_header(page.source, response);
+  response.add_header("Content-Type", contract::kAuditExportMediaType);
+  response.set_body_producer([audit_export](http::StreamWriter& writer) { return stream_audit_export(audit_export, writer); });
   co_return response;
 }
 
 Task<Result<http::Response>> read_audit(service::ServiceContext& services, const service::RequestContext& ctx,
                                         contract::AuditQuery query, http::Request& request) {
-  if (request.method != http::Method::head && request.header("Accept").contains(contract::kAuditExportType)) {
-    if (request.query("limit") || request.query("cursor")) co_return fail(errors::AuditExportWithPage{});
+  if (request.method != http::Method::head && request.header("Accept").contains(contract::kAuditExportMediaType)) {
+    if (request.query_param("limit") || request.query_param("cursor")) co_return fail(errors::AuditExportWithPage{});
     co_return co_await export_audit_log(services, ctx, std::move(query.filter));
   }
   CO_TRY(const auto found, co_await service::list_audit_records(services, ctx, std::move(query.filter), query.page));
   http::Response response = encode_response(contract::kReadAudit, ctx, &found.value, {});
-  set_source_header(found.source, response);
+  set_result_source_header(found.source, response);
   co_return response;
 }
 
 }  // namespace
 
 void add_audit_routes(RouteRegistry& routes) {
-  routes.serve(contract::kReadAudit, read_audit);
+  routes.add_route(contract::kReadAudit, read_audit);
 }
 
 }  // namespace cc::api::native

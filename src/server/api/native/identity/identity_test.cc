@@ -95,7 +95,7 @@ TEST_F(IdentityApi, RejectsInvalidBodiesWithTheKnownMembers) {
     EXPECT_EQ(login(bad).status, 400u) << bad;
   const http::Response unknown = login(R"({"username":"ann","password":"x","remember":true})");
   EXPECT_EQ(unknown.status, 400u);
-  EXPECT_THAT(std::string(unknown.bytes()), testing::AllOf(HasSubstr("remember"), HasSubstr("username, password")));
+  EXPECT_THAT(std::string(unknown.body()), testing::AllOf(HasSubstr("remember"), HasSubstr("username, password")));
   const std::string good = R"({"username":"ann","password":"password of ann"})";
   EXPECT_EQ(login(good, {}).status, 200u);
   EXPECT_EQ(login(good, {{"Content-Type", "Application/JSON; charset=utf-8"}}).status, 200u);
@@ -109,7 +109,7 @@ TEST_F(IdentityApi, RejectsInvalidBodiesWithTheKnownMembers) {
   for (const char* type : {"text/plain", "application/jsonx", "application"}) {
     const http::Response rejection = login(good, {{"Content-Type", type}});
     EXPECT_EQ(rejection.status, 400u) << type;
-    EXPECT_THAT(std::string(rejection.bytes()), HasSubstr(R"("reason":"json_content_type_required")"));
+    EXPECT_THAT(std::string(rejection.body()), HasSubstr(R"("reason":"json_content_type_required")"));
   }
 }
 
@@ -119,7 +119,7 @@ TEST_F(IdentityApi, RejectsUnknownQueryParameters) {
                              "/livez", "/readyz", "/healthz", "/openapi.json"}) {
     const http::Response rejection = api.get(std::string(target) + "?limitt=5");
     EXPECT_EQ(rejection.status, 400u) << target;
-    EXPECT_THAT(std::string(rejection.bytes()), HasSubstr("limitt")) << target;
+    EXPECT_THAT(std::string(rejection.body()), HasSubstr("limitt")) << target;
   }
 }
 
@@ -131,7 +131,7 @@ TEST_F(IdentityApi, ReturnsUsersWithoutTheHash) {
   EXPECT_FALSE(body.at("disabled").as_bool());
   EXPECT_EQ(body.at("failed_logins").as_int64(), 0);
   EXPECT_EQ(body.size(), 6u);
-  EXPECT_THAT(std::string(api.get("/v1/users").bytes()), Not(HasSubstr("argon2")));
+  EXPECT_THAT(std::string(api.get("/v1/users").body()), Not(HasSubstr("argon2")));
   EXPECT_EQ(api.get("/v1/users/nobody").status, 404u);
 }
 
@@ -182,7 +182,7 @@ TEST_F(IdentityApi, ChangesTheOwnPassword) {
 }
 
 TEST_F(IdentityApi, ShowsAnAccessKeyOnlyWhenItIsCreated) {
-  const std::string expires = format_time(api.node.clock().wall_time() + std::chrono::hours(1));
+  const std::string expires = format_timestamp(api.node.clock().wall_time() + std::chrono::hours(1));
   const http::Response created =
       api.post("/v1/keys", json::serialize(json::object{{"application", "shop"},
                                                         {"environment", "dev"},
@@ -199,7 +199,7 @@ TEST_F(IdentityApi, ShowsAnAccessKeyOnlyWhenItIsCreated) {
   EXPECT_EQ(me.at("expires_at").as_string(), expires);
   const http::Response listed = api.get("/v1/keys");
   EXPECT_THAT(item_names(listed, "id"), ElementsAre(id));
-  EXPECT_THAT(std::string(listed.bytes()), Not(HasSubstr(text)));
+  EXPECT_THAT(std::string(listed.body()), Not(HasSubstr(text)));
   const http::Response revoked = api.send(Method::delete_, "/v1/keys/" + id);
   EXPECT_EQ(revoked.status, 200u);
   EXPECT_TRUE(json_body(revoked).at("revoked").as_bool());
@@ -277,7 +277,7 @@ TEST_F(IdentityApi, ExportsAllAuditRecordsAsLines) {
   EXPECT_EQ(response.header("Content-Type"), "application/x-ndjson");
   Collected collected(api.node.clock());
   api.node.run([](const http::Response& reply, Collected& writer) -> Task<bool> {
-    co_await reply.stream()(writer);
+    co_await reply.body_producer()(writer);
     co_return true;
   }(response, collected));
   EXPECT_GT(collected.chunks, 1);
@@ -292,7 +292,7 @@ TEST_F(IdentityApi, ExportsAllAuditRecordsAsLines) {
 }
 
 TEST_F(IdentityApi, ReturnsTheStatusOfTheNode) {
-  api.node.context().cluster_id = "the cluster";
+  api.node.services().cluster_id = "the cluster";
   ASSERT_TRUE(api.node.queries().list_environments()) << "the counts are as last committed: let that be now";
   const json::object status = json_body(api.get("/v1/cluster"));
   EXPECT_EQ(status.at("cluster_id").as_string(), "the cluster");
@@ -301,11 +301,11 @@ TEST_F(IdentityApi, ReturnsTheStatusOfTheNode) {
   EXPECT_FALSE(status.contains("trouble"));
   EXPECT_EQ(api.get("/v1/cluster", {}, "").status, 401u);
 
-  EXPECT_EQ(api.get("/livez", {}, "").bytes(), "ok\n");
+  EXPECT_EQ(api.get("/livez", {}, "").body(), "ok\n");
   EXPECT_EQ(api.get("/readyz", {}, "").status, 200u);
   EXPECT_EQ(json_body(api.get("/healthz", {}, "")).at("status").as_string(), "ok");
   EXPECT_EQ(json_body(api.get("/openapi.json", {}, "")).at("openapi").as_string(), "3.1.0");
-  api.node.context().stopping = true;
+  api.node.services().stopping = true;
   EXPECT_EQ(api.get("/livez", {}, "").status, 200u);
   EXPECT_EQ(api.get("/readyz", {}, "").status, 503u);
   const http::Response failing = api.get("/healthz", {}, "");

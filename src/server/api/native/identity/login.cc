@@ -50,16 +50,16 @@ Result<contract::WhoAmIResponse> who_am_i(ServiceContext& services, const Reques
                                  .kind = std::string(caller_kind_name(caller.kind)),
                                  .expires_at = caller.expires_at,
                                  .grants = caller.grants,
-                                 .workload = caller.workload};
+                                 .workload = caller.workload_description};
 }
 
 }  // namespace
 
 void add_login_routes(RouteRegistry& routes) {
-  routes.serve(contract::kLogIn, log_in, {.cost = http::HandlerCost::bounded, .forward_to_voter = true});
-  routes.serve(contract::kProveClusterIdentity, prove, {.forward_to_voter = true});
-  routes.serve(contract::kLogOut, log_out);
-  routes.serve(contract::kWhoAmI, who_am_i);
+  routes.add_route(contract::kLogIn, log_in, {.cost = http::HandlerCost::bounded, .forward_to_voter = true});
+  routes.add_route(contract::kProveClusterIdentity, prove, {.forward_to_voter = true});
+  routes.add_route(contract::kLogOut, log_out);
+  routes.add_route(contract::kWhoAmI, who_am_i);
 }
 
 }  // namespace cc::api::native

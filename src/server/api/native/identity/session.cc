@@ -94,10 +94,10 @@ Task<Result<Reply<contract::Empty>>> end_session(ServiceContext& services, const
 }  // namespace
 
 void add_session_routes(RouteRegistry& routes) {
-  routes.serve(contract::kGetSession, get_session);
-  routes.serve(contract::kCreateSession, create_session, {.forward_to_voter = true});
-  routes.serve(contract::kRenewSession, renew_session, {.forward_to_voter = true});
-  routes.serve(contract::kEndSession, end_session);
+  routes.add_route(contract::kGetSession, get_session);
+  routes.add_route(contract::kCreateSession, create_session, {.forward_to_voter = true});
+  routes.add_route(contract::kRenewSession, renew_session, {.forward_to_voter = true});
+  routes.add_route(contract::kEndSession, end_session);
 }
 
 }  // namespace cc::api::native

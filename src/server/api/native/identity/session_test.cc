@@ -25,7 +25,7 @@ constexpr std::string_view kAnnLogin = R"({"username":"ann","password":"password
 class SessionApi : public testing::Test {
  protected:
   SessionApi() {
-    api.node.context().cluster_id = "01jgk3m2v4w5x6y7z8a9b0c1d2";
+    api.node.services().cluster_id = "01jgk3m2v4w5x6y7z8a9b0c1d2";
     EXPECT_EQ(api.put("/v1/users/ann", R"({"display_name":"Ann","password":"password of ann"})").status, 201u);
   }
 
@@ -33,7 +33,7 @@ class SessionApi : public testing::Test {
   std::string log_in() {
     const http::Response response =
         api.send(Method::post, "/v1/session", std::string(kAnnLogin), kSentAsJson, std::string());
-    EXPECT_EQ(response.status, 200u) << response.bytes();
+    EXPECT_EQ(response.status, 200u) << response.body();
     return extract_cookie(response);
   }
   static std::string extract_cookie(const http::Response& response) {
@@ -51,17 +51,17 @@ class SessionApi : public testing::Test {
 };
 
 TEST_F(SessionApi, ReturnsTheLoginMethodsWithoutALogin) {
-  api.node.context().node_version = "1.2.3";
+  api.node.services().node_version = "1.2.3";
   const http::Response response = api.get("/v1/session", {}, "");
   EXPECT_EQ(response.status, 200u);
   EXPECT_EQ(response.header("Cache-Control"), "no-store");
-  EXPECT_EQ(response.bytes(), R"({"user":null,"password":true,"sso":null,"version":"1.2.3"})");
+  EXPECT_EQ(response.body(), R"({"user":null,"password":true,"sso":null,"version":"1.2.3"})");
 }
 
 TEST_F(SessionApi, RemembersTheDeviceSoThatOtherUsersDoNotDelayIt) {
   const http::Response first =
       api.send(Method::post, "/v1/session", std::string(kAnnLogin), kSentAsJson, std::string());
-  const std::string head = first.head();
+  const std::string head = first.header_lines();
   const std::size_t begin = head.rfind("Set-Cookie: ") + 12;
   const std::string cookie = head.substr(begin, head.find(';', begin) - begin);
   EXPECT_THAT(cookie, HasSubstr("-device="));
@@ -86,7 +86,7 @@ TEST_F(SessionApi, ProtectsTheCookieFromScriptsAndOtherSites) {
   EXPECT_EQ(user.at("name").as_string(), "ann");
   EXPECT_EQ(user.at("display_name").as_string(), "Ann");
   EXPECT_TRUE(user.contains("expires_at") && user.contains("grants"));
-  EXPECT_THAT(std::string(response.bytes()), Not(HasSubstr("eyJ"))) << "scripts see the body";
+  EXPECT_THAT(std::string(response.body()), Not(HasSubstr("eyJ"))) << "scripts see the body";
 }
 
 TEST_F(SessionApi, SecuresTheCookieBehindATlsProxy) {
@@ -124,13 +124,13 @@ TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
   api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "content").status, 201u);
   const std::string cookie = log_in();
-  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", cookie).bytes(), "content");
-  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt?version=1", cookie).bytes(), "content");
+  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", cookie).body(), "content");
+  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt?version=1", cookie).body(), "content");
   EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", "config-center-other=x").status, 401u);
 }
 
 TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
-  service::ServiceContext& services = api.node.context();
+  service::ServiceContext& services = api.node.services();
   identity::UserDirectory::Data content;
   content.users.assign(services.user_directory->users().begin(), services.user_directory->users().end());
   identity::AuthPolicy policy = services.user_directory->policy();
@@ -139,8 +139,8 @@ TEST_F(SessionApi, ReadsPublishedContentWhereAnonymousClientsGetAGrayRelease) {
   api.node.change_grant("ann", {.role = Role::viewer, .scope = {}});
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "published").status, 201u);
   ASSERT_EQ(api.put("/v1/gray/dev/a/b/c.txt?gray=canary", R"({"content":"gray"})", kSentAsJson).status, 201u);
-  EXPECT_EQ(api.get("/v1/configs/dev/a/b/c.txt", {}, "").bytes(), "gray");
-  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", log_in()).bytes(), "published");
+  EXPECT_EQ(api.get("/v1/configs/dev/a/b/c.txt", {}, "").body(), "gray");
+  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", log_in()).body(), "published");
 }
 
 TEST_F(SessionApi, PrefersTheAuthorizationHeader) {
@@ -154,7 +154,7 @@ TEST_F(SessionApi, RequiresAHeaderForChangesWithTheCookie) {
     const char* target = method == Method::post ? "/v1/watch" : "/v1/users/ann";
     const http::Response rejection = api.send(method, target, "{}", {{"Cookie", cookie}}, "");
     EXPECT_EQ(rejection.status, 403u);
-    EXPECT_THAT(std::string(rejection.bytes()), HasSubstr("X-Requested-With: config-center-console"));
+    EXPECT_THAT(std::string(rejection.body()), HasSubstr("X-Requested-With: config-center-console"));
   }
   EXPECT_EQ(api.send(Method::delete_, "/v1/session", "", {{"Cookie", cookie}}, "").status, 403u);
   EXPECT_EQ(by_cookie(Method::get, "/v1/whoami", cookie).status, 200u) << "still logged in";
@@ -173,7 +173,7 @@ TEST_F(SessionApi, RejectsThePageOfAnotherUser) {
   };
   EXPECT_EQ(request_as("%E7%8E%8B%E8%8A%B3").status, 200u);
   EXPECT_EQ(request_as("ann").status, 401u);
-  EXPECT_THAT(std::string(request_as("ann").bytes()), HasSubstr("王芳"));
+  EXPECT_THAT(std::string(request_as("ann").body()), HasSubstr("王芳"));
   EXPECT_EQ(request_as("%").status, 400u);
   EXPECT_EQ(api.get("/v1/configs", {{"X-Config-User", "ann"}}, "").status, 401u) << "no cookie any more";
 }
@@ -212,7 +212,7 @@ TEST_F(SessionApi, AcceptsTheCookieOnlyForThisApi) {
   request.add_header("Cookie", log_in());
   for (const auto& [target, taken] : {std::pair{"/v1/whoami", true}, {"/apollo/dev/configs", false}, {"/", false}}) {
     request.target = target;
-    EXPECT_EQ(extract_authorization(api.node.context(), request).value().view().starts_with("Bearer ey"), taken) << target;
+    EXPECT_EQ(extract_authorization(api.node.services(), request).value().view().starts_with("Bearer ey"), taken) << target;
   }
 }
 

@@ -22,7 +22,7 @@ Result<TeamReply> team_reply(const ServiceContext& services, const RequestContex
   TRY(contract::TeamResponse response, service::describe_team(services, ctx, name));
   response.dependents = result.dependents;
   return TeamReply{std::move(response),
-                   {.status = result.created ? 201U : 200U, .repeated = result.replayed, .send_body_on_dry_run = true}};
+                   {.status = result.created ? 201U : 200U, .replayed = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Task<Result<TeamReply>> put_team(ServiceContext& services, const RequestContext& ctx, contract::PutTeamRequest change) {
@@ -57,15 +57,15 @@ Task<Result<TeamReply>> put_team_rules(ServiceContext& services, const RequestCo
 }  // namespace
 
 void add_team_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListTeams, service::list_teams);
-  routes.serve(contract::kReadTeam, service::read_team);
-  routes.serve(contract::kPutTeam, put_team);
-  routes.serve(contract::kDeleteTeam, delete_team);
-  routes.serve(contract::kAddTeamMember, change_team_member);
-  routes.serve(contract::kRemoveTeamMember, change_team_member);
-  routes.serve(contract::kGrantTeamRole, change_team_grant);
-  routes.serve(contract::kRevokeTeamRole, change_team_grant);
-  routes.serve(contract::kPutTeamRules, put_team_rules);
+  routes.add_route(contract::kListTeams, service::list_teams);
+  routes.add_route(contract::kReadTeam, service::read_team);
+  routes.add_route(contract::kPutTeam, put_team);
+  routes.add_route(contract::kDeleteTeam, delete_team);
+  routes.add_route(contract::kAddTeamMember, change_team_member);
+  routes.add_route(contract::kRemoveTeamMember, change_team_member);
+  routes.add_route(contract::kGrantTeamRole, change_team_grant);
+  routes.add_route(contract::kRevokeTeamRole, change_team_grant);
+  routes.add_route(contract::kPutTeamRules, put_team_rules);
 }
 
 }  // namespace cc::api::native

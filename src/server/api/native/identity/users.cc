@@ -26,7 +26,7 @@ UserResponse to_user_response(const ServiceContext& services, const RequestConte
   response.grants = service::visible_grants(*ctx.caller, user);
   response.teams = service::visible_teams(services, *ctx.caller, user);
   if (!ctx.caller->has_permission(Permission::inspect) && !ctx.caller->matches_actor(user.name)) response.groups.clear();
-  response.failed_logins = status.failures;
+  response.failed_logins = status.failure_count;
   if (status.lock_remaining.count() > 0) response.locked_until = services.clock.wall_time() + status.lock_remaining;
   return response;
 }
@@ -39,12 +39,12 @@ Result<Reply<UserResponse>> user_reply(const ServiceContext& services, const Req
   if (user == nullptr) return fail(errors::UserDeletedMeanwhile{});
   UserResponse response = to_user_response(services, ctx, *user);
   response.dependents = result.dependents;
-  return Reply{std::move(response), {.status = status, .repeated = result.replayed, .send_body_on_dry_run = true}};
+  return Reply{std::move(response), {.status = status, .replayed = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Result<Page<UserResponse>> list_users(ServiceContext& services, const RequestContext& ctx, const PageRequest& page) {
   TRY(const auto found, service::list_users(services, ctx, page));
-  Page<UserResponse> response{.next = found.next};
+  Page<UserResponse> response{.next_cursor = found.next_cursor};
   for (const User& user : found.items)
     response.items.push_back(to_user_response(services, ctx, user));
   return response;
@@ -63,7 +63,7 @@ Task<Result<Reply<UserResponse>>> put_user(ServiceContext& services, const Reque
 Task<Result<Reply<contract::DeleteUserResponse>>> delete_user(ServiceContext& services, const RequestContext& ctx, UserRef target) {
   CO_TRY(const auto result, co_await service::delete_user(services, ctx, target.name));
   co_return Reply{contract::DeleteUserResponse{target.name, result.revision, result.dependents},
-                  {.repeated = result.replayed, .send_body_on_dry_run = true}};
+                  {.replayed = result.replayed, .send_body_on_dry_run = true}};
 }
 
 Task<Result<Reply<UserResponse>>> unlock_user(ServiceContext& services, const RequestContext& ctx, UserRef target) {
@@ -75,10 +75,10 @@ Task<Result<Reply<contract::Empty>>> set_password(ServiceContext& services, cons
                                                     contract::SetPasswordRequest change) {
   CO_TRY(const auto result, co_await service::set_password(services, ctx, change.user.name, std::move(change.password),
                                                          std::move(change.current_password)));
-  co_return Reply{contract::Empty{}, {.repeated = result.replayed}};
+  co_return Reply{contract::Empty{}, {.replayed = result.replayed}};
 }
 
-Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx, contract::GrantRequest change,
+Task<Result<Reply<UserResponse>>> change_grant(ServiceContext& services, const RequestContext& ctx, contract::UserGrantRequest change,
                                             http::Request& request) {
   const bool revoke = request.method == http::Method::delete_;
   CO_TRY(const auto result, co_await service::change_grant(services, ctx, change.user.name, change.grant, revoke));
@@ -106,7 +106,7 @@ Result<contract::ListRolesResponse> list_roles(ServiceContext& services, const R
   contract::ListRolesResponse roles;
   for (const auto& [role, description] : kRoles) {
     contract::RoleSummary summary{.name = std::string(to_string(role)), .description = std::string(description)};
-    for (const Permission permission : kPermissions) {
+    for (const Permission permission : kAllPermissions) {
       if (role_allows(role, permission)) summary.permissions.emplace_back(to_string(permission));
     }
     roles.items.push_back(std::move(summary));
@@ -117,16 +117,16 @@ Result<contract::ListRolesResponse> list_roles(ServiceContext& services, const R
 }  // namespace
 
 void add_user_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListUsers, list_users);
-  routes.serve(contract::kReadUser, read_user);
-  routes.serve(contract::kPutUser, put_user);
-  routes.serve(contract::kDeleteUser, delete_user);
-  routes.serve(contract::kSetPassword, set_password);
-  routes.serve(contract::kUnlockUser, unlock_user);
-  routes.serve(contract::kGrantRole, change_grant);
-  routes.serve(contract::kRevokeRole, change_grant);
-  routes.serve(contract::kListRoles, list_roles);
-  routes.serve(contract::kCheckLdap, service::diagnose_ldap, {.forward_to_voter = true});
+  routes.add_route(contract::kListUsers, list_users);
+  routes.add_route(contract::kReadUser, read_user);
+  routes.add_route(contract::kPutUser, put_user);
+  routes.add_route(contract::kDeleteUser, delete_user);
+  routes.add_route(contract::kSetPassword, set_password);
+  routes.add_route(contract::kUnlockUser, unlock_user);
+  routes.add_route(contract::kGrantRole, change_grant);
+  routes.add_route(contract::kRevokeRole, change_grant);
+  routes.add_route(contract::kListRoles, list_roles);
+  routes.add_route(contract::kCheckLdap, service::diagnose_ldap, {.forward_to_voter = true});
 }
 
 }  // namespace cc::api::native

@@ -21,10 +21,10 @@ Result<http::Response> read_schema(service::ServiceContext& services, const serv
     TRY(state::Schema saved, service::read_schema(services, ctx, params.pattern));
     schema = {.content = std::move(saved.content), .etag = std::to_string(saved.revision)};
   }
-  const bool not_modified = http::if_none_match_matches(params.if_none_match, schema.etag);
+  const bool not_modified = http::matches_if_none_match(params.if_none_match, schema.etag);
   http::Response response(not_modified ? 304 : 200);
-  response.header("ETag", http::format_etag(schema.etag));
-  if (!not_modified) mark_untrusted_content(response, kSchemaType).body(std::move(schema.content));
+  response.add_header("ETag", http::format_etag(schema.etag));
+  if (!not_modified) mark_untrusted_content(response, kSchemaType).set_body(std::move(schema.content));
   return response;
 }
 
@@ -35,7 +35,7 @@ Task<Result<Reply<contract::PutSchemaResponse>>> put_schema(service::ServiceCont
   CO_TRY(const contract::PutSchemaResponse saved,
          co_await service::put_schema(
              services, ctx,
-             {.pattern = std::move(params.pattern), .content = std::move(request.body), .expected = expected}));
+             {.pattern = std::move(params.pattern), .content = std::move(request.body), .expected_revision = expected}));
   co_return Reply{saved, make_reply_head(saved)};
 }
 
@@ -50,18 +50,18 @@ Task<Result<http::Response>> propose_schema(service::ServiceContext& services, c
                                             contract::ProposeSchemaRequest samples) {
   CO_TRY(std::string schema, co_await service::generate_schema(services, ctx, std::move(samples.configs)));
   http::Response response(200);
-  mark_untrusted_content(response, kSchemaType).body(std::move(schema));
+  mark_untrusted_content(response, kSchemaType).set_body(std::move(schema));
   co_return response;
 }
 
 }  // namespace
 
 void add_schema_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListSchemas, service::list_schemas);
-  routes.serve(contract::kReadSchema, read_schema);
-  routes.serve(contract::kPutSchema, put_schema);
-  routes.serve(contract::kDeleteSchema, delete_schema);
-  routes.serve(contract::kProposeSchema, propose_schema);
+  routes.add_route(contract::kListSchemas, service::list_schemas);
+  routes.add_route(contract::kReadSchema, read_schema);
+  routes.add_route(contract::kPutSchema, put_schema);
+  routes.add_route(contract::kDeleteSchema, delete_schema);
+  routes.add_route(contract::kProposeSchema, propose_schema);
 }
 
 }  // namespace cc::api::native

@@ -14,7 +14,7 @@ using service::ServiceContext;
 
 Task<Result<Page<EnvironmentResponse>>> list_environments(ServiceContext& services, const RequestContext& ctx, PageRequest page) {
   CO_TRY(const auto found, co_await service::list_environments(services, ctx, page));
-  Page<EnvironmentResponse> response{.next = found.next};
+  Page<EnvironmentResponse> response{.next_cursor = found.next_cursor};
   CO_TRY(const auto team_rules, co_await service::list_team_rules(services, ctx));
   for (const Environment& environment : found.items) {
     response.items.push_back(contract::to_environment_response(environment, services.clock.wall_time()));
@@ -24,7 +24,7 @@ Task<Result<Page<EnvironmentResponse>>> list_environments(ServiceContext& servic
       const EnvironmentResponse status = contract::to_environment_response(entry.rules, services.clock.wall_time());
       response.items.back().teams.push_back({.team = entry.rules.team,
                                           .applications = entry.applications,
-                                          .configs = entry.configs,
+                                          .configs = entry.shared_configs,
                                           .approvals = status.approvals,
                                           .steps = status.steps,
                                           .frozen_until = status.frozen_until,
@@ -39,7 +39,7 @@ Task<Result<EnvironmentResponse>> read_environment(ServiceContext& services, con
   co_return contract::to_environment_response(found, services.clock.wall_time());
 }
 
-Task<Result<Reply<EnvironmentResponse>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentChange change) {
+Task<Result<Reply<EnvironmentResponse>>> put_environment(ServiceContext& services, const RequestContext& ctx, EnvironmentUpdate change) {
   CO_TRY(const auto put, co_await service::put_environment(services, ctx, std::move(change)));
   co_return Reply{contract::to_environment_response(put.item, services.clock.wall_time()), make_reply_head(put)};
 }
@@ -53,16 +53,16 @@ Task<Result<Reply<contract::CopyEnvironmentResponse>>> copy_environment(ServiceC
                                                                   contract::CopyEnvironmentRequest params) {
   ctx.dry_run = params.dry_run;
   CO_TRY(const auto result, co_await service::copy_environment(services, ctx, std::move(params)));
-  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `repeated` is no part of the body
-  co_return Reply<contract::CopyEnvironmentResponse>{result, {.repeated = result.replayed}};
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `replayed` is no part of the body
+  co_return Reply<contract::CopyEnvironmentResponse>{result, {.replayed = result.replayed}};
 }
 
 Task<Result<Reply<contract::DeleteApplicationResponse>>> delete_application(ServiceContext& services, const RequestContext& ctx,
                                                                      contract::DeleteApplicationRequest params) {
   CO_TRY(const auto result, co_await service::delete_application(services, ctx, params));
-  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `repeated` is no part of the body
+  // NOLINTNEXTLINE(cppcoreguidelines-slicing): `replayed` is no part of the body
   co_return Reply<contract::DeleteApplicationResponse>{result,
-                                                {.repeated = result.replayed, .send_body_on_dry_run = params.with_configs}};
+                                                {.replayed = result.replayed, .send_body_on_dry_run = params.with_configs}};
 }
 
 Task<Result<Reply<contract::DeleteClusterResponse>>> delete_cluster(ServiceContext& services, const RequestContext& ctx,
@@ -75,24 +75,24 @@ Task<Result<Reply<contract::DeleteClusterResponse>>> delete_cluster(ServiceConte
 }  // namespace
 
 void add_scope_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListEnvironments, list_environments);
-  routes.serve(contract::kReadEnvironment, read_environment);
-  routes.serve(contract::kPutEnvironment, put_environment);
-  routes.serve(contract::kCopyEnvironment, copy_environment);
-  routes.serve(contract::kDeleteEnvironment, delete_environment);
-  routes.serve(contract::kListApplications, service::list_applications);
-  routes.serve(contract::kReadApplication, [](ServiceContext& services, const RequestContext& ctx, contract::ApplicationRef target) {
+  routes.add_route(contract::kListEnvironments, list_environments);
+  routes.add_route(contract::kReadEnvironment, read_environment);
+  routes.add_route(contract::kPutEnvironment, put_environment);
+  routes.add_route(contract::kCopyEnvironment, copy_environment);
+  routes.add_route(contract::kDeleteEnvironment, delete_environment);
+  routes.add_route(contract::kListApplications, service::list_applications);
+  routes.add_route(contract::kReadApplication, [](ServiceContext& services, const RequestContext& ctx, contract::ApplicationRef target) {
     return service::read_application(services, ctx, std::move(target.name));
   });
-  routes.serve(contract::kPutApplication, service::put_application);
-  routes.serve(contract::kDeleteApplication, delete_application);
-  routes.serve(contract::kListClusters, [](ServiceContext& services, const RequestContext& ctx, contract::ListClustersRequest filter) {
+  routes.add_route(contract::kPutApplication, service::put_application);
+  routes.add_route(contract::kDeleteApplication, delete_application);
+  routes.add_route(contract::kListClusters, [](ServiceContext& services, const RequestContext& ctx, contract::ListClustersRequest filter) {
     return service::list_clusters(services, ctx, filter.environment, filter.application, filter.page);
   });
-  routes.serve(contract::kPutCluster, [](ServiceContext& services, const RequestContext& ctx, contract::PutClusterRequest change) {
+  routes.add_route(contract::kPutCluster, [](ServiceContext& services, const RequestContext& ctx, contract::PutClusterRequest change) {
     return service::put_cluster(services, ctx, change.cluster, change.description);
   });
-  routes.serve(contract::kDeleteCluster, delete_cluster);
+  routes.add_route(contract::kDeleteCluster, delete_cluster);
 }
 
 }  // namespace cc::api::native

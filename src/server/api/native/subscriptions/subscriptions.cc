@@ -23,32 +23,32 @@ Task<Result<Reply<contract::PutSubscriptionResponse>>> put_subscription(ServiceC
 
 Task<Result<Reply<DeleteResponse>>> delete_subscription(ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
   CO_TRY(const auto result, co_await service::delete_subscription(services, ctx, target.name));
-  co_return Reply{DeleteResponse{target.name, result.revision}, {.repeated = result.replayed}};
+  co_return Reply{DeleteResponse{target.name, result.revision}, {.replayed = result.replayed}};
 }
 
 Task<Result<Reply<DeleteResponse>>> retry_deliveries(ServiceContext& services, const RequestContext& ctx, contract::RetryDeliveriesRequest retried) {
   const std::string& name = retried.subscription.name;
   CO_TRY(const auto result, co_await service::retry_deliveries(services, ctx, name, std::move(retried.delivery_ids)));
-  co_return Reply{DeleteResponse{name, result.revision}, {.repeated = result.replayed}};
+  co_return Reply{DeleteResponse{name, result.revision}, {.replayed = result.replayed}};
 }
 
 }  // namespace
 
 void add_subscription_routes(RouteRegistry& routes) {
-  routes.serve(contract::kListSubscriptions, service::list_subscriptions);
-  routes.serve(contract::kReadSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+  routes.add_route(contract::kListSubscriptions, service::list_subscriptions);
+  routes.add_route(contract::kReadSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
     return service::read_subscription(services, ctx, std::move(target.name));
   });
-  routes.serve(contract::kPutSubscription, put_subscription);
-  routes.serve(contract::kDeleteSubscription, delete_subscription);
-  routes.serve(contract::kTestSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
+  routes.add_route(contract::kPutSubscription, put_subscription);
+  routes.add_route(contract::kDeleteSubscription, delete_subscription);
+  routes.add_route(contract::kTestSubscription, [](ServiceContext& services, const RequestContext& ctx, SubscriptionRef target) {
     return service::test_subscription(services, ctx, std::move(target.name));
   });
-  routes.serve(contract::kListDeliveries,
+  routes.add_route(contract::kListDeliveries,
                [](ServiceContext& services, const RequestContext& ctx, const contract::ListDeliveriesRequest& filter) {
                  return service::list_deliveries(services, ctx, filter.subscription.name, filter.state, filter.page);
                });
-  routes.serve(contract::kRetryDeliveries, retry_deliveries);
+  routes.add_route(contract::kRetryDeliveries, retry_deliveries);
 }
 
 }  // namespace cc::api::native

@@ -1,4 +1,4 @@
-#include "server/node/leader/leader_jobs.h"
+#include "server/node/leader/leader_job_runner.h"
 
 #include <condition_variable>
 #include <latch>
@@ -56,7 +56,7 @@ class LeaderJobsTest : public testing::Test {
   }
 
   EventRecorder recorder_;
-  LeaderJobs jobs_;
+  LeaderJobRunner jobs_;
 };
 
 TEST_F(LeaderJobsTest, RunWhileThisNodeLeads) {

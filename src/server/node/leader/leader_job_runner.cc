@@ -1,4 +1,4 @@
-#include "server/node/leader/leader_jobs.h"
+#include "server/node/leader/leader_job_runner.h"
 
 #include <pthread.h>
 
@@ -10,7 +10,7 @@
 namespace cc::node {
 namespace {
 
-void run_once(const std::string& name, const LeaderJobs::Job& job, const std::stop_token& stop, consensus::Term term) {
+void run_once(const std::string& name, const LeaderJobRunner::Job& job, const std::stop_token& stop, consensus::Term term) {
   kLog.debug("leader job started", {{"job", name}, {"term", term}});
   try {
     job(stop, term);
@@ -22,39 +22,39 @@ void run_once(const std::string& name, const LeaderJobs::Job& job, const std::st
 
 }  // namespace
 
-LeaderJobs::~LeaderJobs() {
+LeaderJobRunner::~LeaderJobRunner() {
   stop();
 }
 
-void LeaderJobs::add(std::string name, Job job) {
-  runners_.push_back({.name = std::move(name), .job = std::move(job), .thread = {}});
+void LeaderJobRunner::add(std::string name, Job job) {
+  workers_.push_back({.name = std::move(name), .job = std::move(job), .thread = {}});
 }
 
-void LeaderJobs::start() {
-  for (Runner& runner : runners_)
-    runner.thread = std::thread([this, &runner] { run(runner); });
+void LeaderJobRunner::start() {
+  for (Worker& worker : workers_)
+    worker.thread = std::thread([this, &worker] { run(worker); });
 }
 
-void LeaderJobs::run(const Runner& runner) {
+void LeaderJobRunner::run(const Worker& worker) {
   ::pthread_setname_np(::pthread_self(), "cc-leader-job");
   consensus::Term last_run_term = 0;
   std::unique_lock lock(mutex_);
   for (;;) {
-    changed_.wait(lock, [&] { return stopping_ || (term_ != 0 && term_ != last_run_term); });
+    state_changed_.wait(lock, [&] { return stopping_ || (term_ != 0 && term_ != last_run_term); });
     if (stopping_) return;
     last_run_term = term_;
     const std::stop_token stop = term_stop_source_.get_token();
     lock.unlock();
-    run_once(runner.name, runner.job, stop, last_run_term);
+    run_once(worker.name, worker.job, stop, last_run_term);
     lock.lock();
   }
 }
 
-void LeaderJobs::on_leadership_changed(bool is_leader, consensus::Term term) {
+void LeaderJobRunner::on_leadership_changed(bool is_leader, consensus::Term term) {
   set_term(is_leader ? term : 0);
 }
 
-void LeaderJobs::set_term(consensus::Term term) {
+void LeaderJobRunner::set_term(consensus::Term term) {
   std::stop_source before;
   {
     const std::lock_guard lock(mutex_);
@@ -63,18 +63,18 @@ void LeaderJobs::set_term(consensus::Term term) {
     before = std::exchange(term_stop_source_, std::stop_source());
   }
   before.request_stop();  // runs the callbacks that jobs have registered: not under the lock
-  changed_.notify_all();
+  state_changed_.notify_all();
 }
 
-void LeaderJobs::stop() {
+void LeaderJobRunner::stop() {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
   }
   set_term(0);
-  changed_.notify_all();
-  for (Runner& runner : runners_) {
-    if (runner.thread.joinable()) runner.thread.join();
+  state_changed_.notify_all();
+  for (Worker& worker : workers_) {
+    if (worker.thread.joinable()) worker.thread.join();
   }
 }
 

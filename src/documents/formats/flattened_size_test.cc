@@ -55,10 +55,10 @@ TEST(FlatSize, MakesTheCostOfParsingFollowTheMemoryOfTheKeys) {
   FormattedTexts texts = lists_below_a_long_key(500, 1000);
   texts.emplace_back(Format::yaml, nested_aliases(4));
   for (const auto& [format, text] : texts) {
-    const FlatDocuments documents = flatten(format, text).value();
+    const FlatDocuments documents = flatten_config(format, text).value();
     std::uint64_t memory = 0;
-    for (const FlatKey& entry : documents.front().keys)
-      memory += sizeof(FlatKey) + entry.key.size() + entry.value.size();
+    for (const FlatKeyValue& entry : documents.front().keys)
+      memory += sizeof(FlatKeyValue) + entry.key.size() + entry.value.size();
     const std::uint64_t counted = 16 * estimate_parse_cost(format, text, text.size());
     EXPECT_GE(counted, memory) << to_string(format);
     EXPECT_LE(counted, memory * 3 / 2) << to_string(format);

@@ -11,14 +11,14 @@
 
 namespace cc::node {
 
-struct Counters {
+struct NodeStats {
   monitoring::Histogram commit_latency, write_latency, apply_latency;  // filled by the log thread
-  std::atomic<std::uint64_t> applied_commands{0};
+  std::atomic<std::uint64_t> applied_command_count{0};
   std::atomic<std::uint64_t> index_lag{1};      // server/node/index_updater.h; not known to be 0 at first
   std::atomic<bool> ldap_check_failing{false};  // server/node/leader/ldap_user_sync.h
 
   std::mutex mutex;
-  std::map<std::string, std::uint64_t> publishes, deletes;  // by environment; guarded by mutex
+  std::map<std::string, std::uint64_t> publishes_by_environment, deletes_by_environment;  // by environment; guarded by mutex
 };
 
 }  // namespace cc::node

@@ -11,10 +11,10 @@ namespace cc::node {
 // higher revisions, but are not later.
 void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, const Settings& settings);
 
-class StoredBackupList final : public service::BackupCatalog {
+class StoredBackupCatalog final : public service::BackupCatalog {
  public:
   // `scheduler`: the scheduled backups; null if they are disabled. The arguments must outlive this object.
-  StoredBackupList(const Settings& settings, const BackupScheduler* scheduler, const Clock& clock)
+  StoredBackupCatalog(const Settings& settings, const BackupScheduler* scheduler, const Clock& clock)
       : settings_(settings), scheduler_(scheduler), clock_(clock) {}
 
   Result<contract::ListBackupsResponse> list_backups() override;

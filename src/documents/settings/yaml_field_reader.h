@@ -21,12 +21,12 @@ class Node;
 namespace cc {
 
 // Collects the errors of a file, and knows the lines of its values. A place is a path of keys: "components.app.hosts".
-class YamlErrors {
+class YamlErrorCollector {
  public:
   // An empty `file` means that the text is not a file. Then errors have no lines.
-  explicit YamlErrors(std::string_view file) : file_(file) {}
+  explicit YamlErrorCollector(std::string_view file) : file_name_(file) {}
 
-  void add(int line, const ErrorValue& problem);
+  void add_at_line(int line, const ErrorValue& problem);
   // Adds "<place>: <problem>" at the line of the place, or of the nearest parent with a line.
   void add_field_error(std::string_view path, const ErrorValue& problem);
   bool has_error_at(std::string_view path) const { return failed_paths_.contains(path); }
@@ -35,15 +35,15 @@ class YamlErrors {
   Result<> to_result() const;
 
  private:
-  friend class YamlFields;
+  friend class YamlFieldReader;
 
   Error make_line_error(int line, const ErrorValue& problem) const;
-  void add_at(std::string_view path, const ErrorValue& problem);
-  void record_line(std::string path, int line) { lines_.emplace(std::move(path), line); }
+  void add_at_path(std::string_view path, const ErrorValue& problem);
+  void record_line(std::string path, int line) { line_by_path_.emplace(std::move(path), line); }
 
-  std::string file_;
-  std::map<std::string, int, std::less<>> lines_;
-  std::multimap<int, ErrorValue> errors_;
+  std::string file_name_;
+  std::map<std::string, int, std::less<>> line_by_path_;
+  std::multimap<int, ErrorValue> errors_by_line_;
   std::set<std::string, std::less<>> failed_paths_;  // places with an error
 };
 
@@ -56,17 +56,17 @@ struct YamlRootOptions {
 
 // Reads the members of one mapping. A member without a value counts as missing. Members that were not asked for are
 // reported as unknown.
-class YamlFields {
+class YamlFieldReader {
  public:
-  using ReadCallback = std::function<void(YamlFields&)>;
+  using ReadCallback = std::function<void(YamlFieldReader&)>;
 
   // Calls `read_root` for the mapping at the top, whose errors are added to `errors`. Returns invalid_argument only if
   // the text is not a single YAML document with a mapping.
-  static Result<> read_document(std::string_view text, YamlErrors& errors, const YamlRootOptions& root, const ReadCallback& read_root);
+  static Result<> read_document(std::string_view text, YamlErrorCollector& errors, const YamlRootOptions& options, const ReadCallback& read_root);
 
-  ~YamlFields();
-  YamlFields(const YamlFields&) = delete;
-  YamlFields& operator=(const YamlFields&) = delete;
+  ~YamlFieldReader();
+  YamlFieldReader(const YamlFieldReader&) = delete;
+  YamlFieldReader& operator=(const YamlFieldReader&) = delete;
 
   // A missing key leaves the value unchanged.
   void read(std::string_view name, std::string& out);
@@ -82,12 +82,12 @@ class YamlFields {
   // A text that must be there, and not empty.
   void read_required(std::string_view name, std::string& out, std::string_view example);
   // A value on one line, as a flag would have it: a list with commas, a list of mappings in flow style.
-  void read_inline(std::string_view name, std::string& out);
+  void read_as_flag_value(std::string_view name, std::string& out);
   // Settings of nodes, each on one line. A value is stored as `setting_name`. The members of a mapping get dotted names.
   void read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out);
   // Any type that can be parsed from text.
   template <class T>
-  void parse(std::string_view name, T& out, const std::function<Result<T>(std::string_view)>& parse_value) {
+  void read_with_parser(std::string_view name, T& out, const std::function<Result<T>(std::string_view)>& parse_value) {
     std::string text;
     if (!read_scalar(name, text)) return;
     auto value = parse_value(text);
@@ -102,7 +102,7 @@ class YamlFields {
 
   // Call the function for the nested mappings, or not at all if there are none.
   bool read_section(std::string_view name, const ReadCallback& callback);
-  void read_map(std::string_view name, const std::function<void(const std::string& key, YamlFields&)>& on_item);
+  void read_map(std::string_view name, const std::function<void(const std::string& key, YamlFieldReader&)>& on_item);
   // With `on_scalar`, an item can also be a single value.
   void read_list(std::string_view name, const ReadCallback& on_item,
             const std::function<Result<>(const std::string&)>& on_scalar = {});
@@ -118,15 +118,15 @@ class YamlFields {
   std::string field_path(std::string_view name) const;
 
  private:
-  YamlFields(YamlErrors& errors, const YAML::Node& mapping, std::string path);
-  static void read_mapping(YamlErrors& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback);
+  YamlFieldReader(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path);
+  static void read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback);
 
-  YAML::Node member(std::string_view name);  // undefined when there is none
+  YAML::Node find_member(std::string_view name);  // undefined when there is none
   bool read_scalar(std::string_view name, std::string& text);
   void flatten(const YAML::Node& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
                bool allow_lists = false);
 
-  YamlErrors& errors_;
+  YamlErrorCollector& errors_;
   const YAML::Node& mapping_;
   std::string path_;
   std::set<std::string, std::less<>> known_keys_;

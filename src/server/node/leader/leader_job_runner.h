@@ -20,17 +20,17 @@
 
 namespace cc::node {
 
-class LeaderJobs {
+class LeaderJobRunner {
  public:
   // Must return soon after a stop request. Functions registered with std::stop_callback must not block, because they
   // run on the log thread. Exceptions are logged. A job that returns by itself is not started again before the next
   // term in which this node leads.
   using Job = std::function<void(std::stop_token, consensus::Term)>;
 
-  LeaderJobs() = default;
-  ~LeaderJobs();  // calls stop()
-  LeaderJobs(const LeaderJobs&) = delete;
-  LeaderJobs& operator=(const LeaderJobs&) = delete;
+  LeaderJobRunner() = default;
+  ~LeaderJobRunner();  // calls stop()
+  LeaderJobRunner(const LeaderJobRunner&) = delete;
+  LeaderJobRunner& operator=(const LeaderJobRunner&) = delete;
 
   void add(std::string name, Job job);  // call it before start()
   void start();                         // no job runs before this call; call it once
@@ -42,21 +42,21 @@ class LeaderJobs {
   void stop();  // requests all jobs to stop, permanently, and waits for them
 
  private:
-  struct Runner {
+  struct Worker {
     std::string name;
     Job job;
     std::thread thread;
   };
 
-  void run(const Runner& runner);
+  void run(const Worker& worker);
   void set_term(consensus::Term term);
 
   std::mutex mutex_;
-  std::condition_variable changed_;
+  std::condition_variable state_changed_;
   consensus::Term term_ = 0;    // the term in which this node leads; 0 if it does not lead. Guarded by mutex_
   std::stop_source term_stop_source_;  // for the jobs of term_; guarded by mutex_
   bool stopping_ = false;       // guarded by mutex_
-  std::list<Runner> runners_;
+  std::list<Worker> workers_;
 };
 
 }  // namespace cc::node

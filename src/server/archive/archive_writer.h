@@ -16,10 +16,10 @@
 
 namespace cc::archive {
 
-class Projection {
+class ArchiveWriter {
  public:
   // `commit_notifier` is notified after each commit to the state.
-  Projection(ConnectionPool& pool, ServerMonitor& servers, Path state_file, EventNotifier& commit_notifier, const Clock& clock);
+  ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor, Path state_file, EventNotifier& commit_notifier, const Clock& clock);
 
   // Runs until `stop` is requested, and returns soon after that. One thread at a time.
   void run(const std::stop_token& stop);
@@ -29,7 +29,7 @@ class Projection {
     bool running = false;
     std::string error;
     std::optional<ArchivePosition> position;
-    std::uint64_t batches = 0, errors = 0, regressions = 0;
+    std::uint64_t batch_count = 0, error_count = 0, position_regression_count = 0;
   };
   Status status() const;
 
@@ -37,24 +37,24 @@ class Projection {
   // Whether there is more to write, or another node has written.
   enum class BatchResult { has_more, caught_up, position_changed };
 
-  void wait_for_cluster(const std::stop_token& stop);
+  void wait_for_cluster_init(const std::stop_token& stop);
   // Returns after an error, or after another node has changed the archive. Then call it again.
   Result<> write_loop(const std::stop_token& stop);
-  Result<> migrate_schema(std::size_t server, const std::stop_token& stop);
+  Result<> migrate_schema(std::size_t server_index, const std::stop_token& stop);
   Result<ArchivePosition> start_writing(Connection& connection);
-  Result<BatchResult> write_batch(std::size_t server, ArchivePosition& position, const std::stop_token& stop);
-  Result<> check_not_ahead(const ArchivePosition& position, const state::FeedBatch& batch) const;
-  Result<bool> is_archive_unchanged(std::size_t server, const ArchivePosition& position, const std::stop_token& stop);
+  Result<BatchResult> write_batch(std::size_t server_index, ArchivePosition& position, const std::stop_token& stop);
+  Result<> check_archive_not_ahead(const ArchivePosition& position, const state::FeedBatch& batch) const;
+  Result<bool> is_archive_unchanged(std::size_t server_index, const ArchivePosition& position, const std::stop_token& stop);
   void record_position(const ArchivePosition& position);
   void record_batch();
 
   ConnectionPool& pool_;
-  ServerMonitor& servers_;
+  ServerMonitor& server_monitor_;
   state::ChangeFeed feed_;
   EventNotifier& commit_notifier_;
   const Clock& clock_;
-  BatchWriter writer_;
-  state::FeedReadOptions limits_;
+  BatchWriter batch_writer_;
+  state::FeedReadOptions read_options_;
   std::uint64_t latest_release_id_ = 0;        // the newest release at the last batch
   bool hierarchy_written_ = false;  // since run() was called
   state::FeedPosition max_position_;     // the newest position that this node has seen

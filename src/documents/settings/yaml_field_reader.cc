@@ -1,4 +1,4 @@
-#include "documents/settings/yaml_fields.h"
+#include "documents/settings/yaml_field_reader.h"
 
 #include <algorithm>
 #include <charconv>
@@ -55,44 +55,44 @@ std::optional<std::string> format_inline(const YAML::Node& node) {
 
 }  // namespace
 
-void YamlErrors::add(int line, const ErrorValue& problem) {
-  errors_.emplace(line, problem);
+void YamlErrorCollector::add_at_line(int line, const ErrorValue& problem) {
+  errors_by_line_.emplace(line, problem);
 }
 
-void YamlErrors::add_field_error(std::string_view path, const ErrorValue& problem) {
-  add_at(path, errors::FieldPlace{.place = path, .problem = problem});
+void YamlErrorCollector::add_field_error(std::string_view path, const ErrorValue& problem) {
+  add_at_path(path, errors::FieldPlace{.place = path, .problem = problem});
 }
 
-Error YamlErrors::make_line_error(int line, const ErrorValue& problem) const {
-  if (file_.empty()) return errors::YamlTextInvalid{.problem = problem};
-  return errors::YamlFileInvalid{.file = file_, .line = line, .problem = problem};
+Error YamlErrorCollector::make_line_error(int line, const ErrorValue& problem) const {
+  if (file_name_.empty()) return errors::YamlTextInvalid{.problem = problem};
+  return errors::YamlFileInvalid{.file = file_name_, .line = line, .problem = problem};
 }
 
-void YamlErrors::add_at(std::string_view path, const ErrorValue& problem) {
+void YamlErrorCollector::add_at_path(std::string_view path, const ErrorValue& problem) {
   failed_paths_.emplace(path);
   for (std::string_view at = path;; at = at.substr(0, at.rfind('.'))) {
-    if (const auto known = lines_.find(at); known != lines_.end()) return add(known->second, problem);
+    if (const auto known = line_by_path_.find(at); known != line_by_path_.end()) return add_at_line(known->second, problem);
     if (!at.contains('.')) break;
   }
-  add(1, problem);
+  add_at_line(1, problem);
 }
 
-Result<> YamlErrors::to_result() const {
+Result<> YamlErrorCollector::to_result() const {
   Result<> result;
-  for (const auto& [line, problem] : errors_) {
+  for (const auto& [line, problem] : errors_by_line_) {
     Error error = make_line_error(line, problem);
     result = fail(result ? std::move(error) : std::move(result).error().with_advice(errors::OnNextLine{.text = error}));
   }
   return result;
 }
 
-Result<> YamlFields::read_document(std::string_view text, YamlErrors& errors, const YamlRootOptions& root, const ReadCallback& read_root) {
+Result<> YamlFieldReader::read_document(std::string_view text, YamlErrorCollector& errors, const YamlRootOptions& options, const ReadCallback& read_root) {
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   // Checked first, because yaml-cpp does not terminate for some invalid input.
   SecondDocumentFinder second;
   if (const auto checked = visit_yaml(text, second); !checked) {
-    return errors.file_.empty() ? checked
-                                : fail(errors::YamlFileMalformed{.file = errors.file_, .cause = checked.error()});
+    return errors.file_name_.empty() ? checked
+                                : fail(errors::YamlFileMalformed{.file = errors.file_name_, .cause = checked.error()});
   }
   if (const auto start = second.start())
     return fail(
@@ -100,10 +100,10 @@ Result<> YamlFields::read_document(std::string_view text, YamlErrors& errors, co
   try {
     const YAML::Node top = YAML::Load(std::string(text));
     YAML::Node mapping = top.IsMap() ? top : YAML::Node(YAML::NodeType::Map);
-    if (top.IsSequence() && !root.list_key.empty()) {
-      mapping[std::string(root.list_key)] = top;
-    } else if (!top.IsMap() && !(top.IsNull() && root.allow_empty)) {
-      return fail(errors.make_line_error(1, root.type_error.value_or(errors::YamlFileNotMapping{})));
+    if (top.IsSequence() && !options.list_key.empty()) {
+      mapping[std::string(options.list_key)] = top;
+    } else if (!top.IsMap() && !(top.IsNull() && options.allow_empty)) {
+      return fail(errors.make_line_error(1, options.type_error.value_or(errors::YamlFileNotMapping{})));
     }
     read_mapping(errors, mapping, "", read_root);
   } catch (const YAML::Exception& e) {
@@ -112,33 +112,33 @@ Result<> YamlFields::read_document(std::string_view text, YamlErrors& errors, co
   return {};
 }
 
-void YamlFields::read_mapping(YamlErrors& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback) {
-  YamlFields fields(errors, mapping, std::move(path));
+void YamlFieldReader::read_mapping(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path, const ReadCallback& callback) {
+  YamlFieldReader fields(errors, mapping, std::move(path));
   callback(fields);
 }
 
-YamlFields::YamlFields(YamlErrors& errors, const YAML::Node& mapping, std::string path)
+YamlFieldReader::YamlFieldReader(YamlErrorCollector& errors, const YAML::Node& mapping, std::string path)
     : errors_(errors), mapping_(mapping), path_(std::move(path)) {}
 
-YamlFields::~YamlFields() {
+YamlFieldReader::~YamlFieldReader() {
   for (const auto& entry : mapping_) {
     const std::string name = entry.first.IsScalar() ? entry.first.Scalar() : std::string("?");
     if (known_keys_.contains(name)) continue;
     const std::vector<std::string_view> known(known_keys_.begin(), known_keys_.end());
     const std::string_view near = find_closest_match(name, known);
     if (near.empty()) {
-      errors_.add(node_line(entry.first), errors::FieldUnknownKey{.key = field_path(name), .known = known});
+      errors_.add_at_line(node_line(entry.first), errors::FieldUnknownKey{.key = field_path(name), .known = known});
     } else {
-      errors_.add(node_line(entry.first), errors::FieldMisspelledKey{.key = field_path(name), .near = near});
+      errors_.add_at_line(node_line(entry.first), errors::FieldMisspelledKey{.key = field_path(name), .near = near});
     }
   }
 }
 
-std::string YamlFields::field_path(std::string_view name) const {
+std::string YamlFieldReader::field_path(std::string_view name) const {
   return path_.empty() ? std::string(name) : fmt::format("{}.{}", path_, name);
 }
 
-YAML::Node YamlFields::member(std::string_view name) {
+YAML::Node YamlFieldReader::find_member(std::string_view name) {
   known_keys_.emplace(name);
   for (const auto& entry : mapping_) {
     if (!entry.first.IsScalar() || entry.first.Scalar() != name || entry.second.IsNull()) continue;
@@ -148,40 +148,40 @@ YAML::Node YamlFields::member(std::string_view name) {
   return YAML::Node(YAML::NodeType::Undefined);
 }
 
-std::vector<YamlFields::Key> YamlFields::keys() const {
+std::vector<YamlFieldReader::Key> YamlFieldReader::keys() const {
   std::vector<Key> result;
   for (const auto& entry : mapping_)
     if (entry.first.IsScalar()) result.push_back({.name = entry.first.Scalar(), .line = node_line(entry.first)});
   return result;
 }
 
-bool YamlFields::is_list(std::string_view name) {
-  return member(name).IsSequence();
+bool YamlFieldReader::is_list(std::string_view name) {
+  return find_member(name).IsSequence();
 }
 
-bool YamlFields::is_mapping(std::string_view name) {
-  return member(name).IsMap();
+bool YamlFieldReader::is_mapping(std::string_view name) {
+  return find_member(name).IsMap();
 }
 
-bool YamlFields::has(std::string_view name) {
-  return member(name).IsDefined();
+bool YamlFieldReader::has(std::string_view name) {
+  return find_member(name).IsDefined();
 }
 
-void YamlFields::add_error(std::string_view name, const ErrorValue& problem) {
+void YamlFieldReader::add_error(std::string_view name, const ErrorValue& problem) {
   errors_.add_field_error(field_path(name), problem);
 }
 
-void YamlFields::add_error(const ErrorValue& problem) {
-  errors_.add_at(path_, problem);
+void YamlFieldReader::add_error(const ErrorValue& problem) {
+  errors_.add_at_path(path_, problem);
 }
 
-void YamlFields::require(std::string_view name, std::string_view example) {
+void YamlFieldReader::require(std::string_view name, std::string_view example) {
   if (has(name)) return;
-  errors_.add_at(field_path(name), errors::FieldKeyMissing{.key = field_path(name), .example = example});
+  errors_.add_at_path(field_path(name), errors::FieldKeyMissing{.key = field_path(name), .example = example});
 }
 
-bool YamlFields::read_scalar(std::string_view name, std::string& text) {
-  const YAML::Node node = member(name);
+bool YamlFieldReader::read_scalar(std::string_view name, std::string& text) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return false;
   if (!node.IsScalar()) {
     add_error(name, errors::FieldNotSingle{});
@@ -191,20 +191,20 @@ bool YamlFields::read_scalar(std::string_view name, std::string& text) {
   return true;
 }
 
-void YamlFields::read(std::string_view name, std::string& out) {
+void YamlFieldReader::read(std::string_view name, std::string& out) {
   read_scalar(name, out);
 }
 
-void YamlFields::read(std::string_view name, std::filesystem::path& out) {
+void YamlFieldReader::read(std::string_view name, std::filesystem::path& out) {
   if (std::string text; read_scalar(name, text)) out = text;
 }
 
-void YamlFields::read_required(std::string_view name, std::string& out, std::string_view example) {
+void YamlFieldReader::read_required(std::string_view name, std::string& out, std::string_view example) {
   require(name, example);
   if (read_scalar(name, out) && out.empty()) add_error(name, errors::FieldEmpty{});
 }
 
-void YamlFields::read(std::string_view name, bool& out) {
+void YamlFieldReader::read(std::string_view name, bool& out) {
   std::string text;
   if (!read_scalar(name, text)) return;
   if (text == "true" || text == "false") {
@@ -214,7 +214,7 @@ void YamlFields::read(std::string_view name, bool& out) {
   }
 }
 
-void YamlFields::read(std::string_view name, std::uint16_t& port) {
+void YamlFieldReader::read(std::string_view name, std::uint16_t& port) {
   std::string text;
   if (!read_scalar(name, text)) return;
   const auto number = parse_uint(text, "port");
@@ -225,21 +225,21 @@ void YamlFields::read(std::string_view name, std::uint16_t& port) {
   }
 }
 
-void YamlFields::read(std::string_view name, std::uint64_t& out) {
+void YamlFieldReader::read(std::string_view name, std::uint64_t& out) {
   std::string text;
   if (!read_scalar(name, text)) return;
   const auto number = parse_uint(text, name);
   number ? void(out = *number) : add_error(name, errors::FieldNotInteger{.text = text});
 }
 
-void YamlFields::read(std::string_view name, double& out) {
+void YamlFieldReader::read(std::string_view name, double& out) {
   std::optional<double> number;
   read(name, number);
   if (!number) return;
   *number >= 0 ? void(out = *number) : add_error(name, errors::FieldNegative{});
 }
 
-void YamlFields::read(std::string_view name, std::optional<double>& out) {
+void YamlFieldReader::read(std::string_view name, std::optional<double>& out) {
   std::string text;
   if (!read_scalar(name, text)) return;
   double number = 0;
@@ -248,15 +248,15 @@ void YamlFields::read(std::string_view name, std::optional<double>& out) {
   is_valid ? void(out = number) : add_error(name, errors::FieldNotNumber{.text = text});
 }
 
-void YamlFields::read(std::string_view name, std::chrono::milliseconds& out) {
+void YamlFieldReader::read(std::string_view name, std::chrono::milliseconds& out) {
   std::string text;
   if (!read_scalar(name, text)) return;
   const auto duration = parse_duration(text);
   duration ? void(out = *duration) : add_error(name, duration.error());
 }
 
-void YamlFields::read(std::string_view name, std::vector<std::string>& out) {
-  const YAML::Node node = member(name);
+void YamlFieldReader::read(std::string_view name, std::vector<std::string>& out) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   out.clear();
   if (node.IsScalar()) {
@@ -269,42 +269,42 @@ void YamlFields::read(std::string_view name, std::vector<std::string>& out) {
   }
 }
 
-void YamlFields::read(std::string_view name, std::map<std::string, std::string>& out) {
-  const YAML::Node node = member(name);
+void YamlFieldReader::read(std::string_view name, std::map<std::string, std::string>& out) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   node.IsMap() ? flatten(node, "", out) : add_error(name, errors::FieldNotMapping{});
 }
 
-void YamlFields::read_inline(std::string_view name, std::string& out) {
-  const YAML::Node node = member(name);
+void YamlFieldReader::read_as_flag_value(std::string_view name, std::string& out) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   const auto text = format_inline(node);
   text ? void(out = *text) : add_error(name, errors::FieldItemsNotSingle{});
 }
 
-void YamlFields::read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out) {
-  const YAML::Node node = member(name);
+void YamlFieldReader::read_settings(std::string_view name, const std::string& setting_name, std::map<std::string, std::string>& out) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (node.IsMap()) return flatten(node, setting_name, out, true);
-  read_inline(name, out[setting_name]);
+  read_as_flag_value(name, out[setting_name]);
 }
 
-void YamlFields::flatten(const YAML::Node& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
+void YamlFieldReader::flatten(const YAML::Node& mapping, const std::string& prefix, std::map<std::string, std::string>& out,
                          bool allow_lists) {
   for (const auto& entry : mapping) {
     const std::string name = prefix.empty() ? entry.first.Scalar() : prefix + "." + entry.first.Scalar();
     if (entry.second.IsMap()) {
       flatten(entry.second, name, out, allow_lists);
     } else if (const auto text = format_inline(entry.second); text && (allow_lists || entry.second.IsScalar())) {
-      if (!out.emplace(name, *text).second) errors_.add(node_line(entry.first), errors::FieldKeyTwice{.key = name});
+      if (!out.emplace(name, *text).second) errors_.add_at_line(node_line(entry.first), errors::FieldKeyTwice{.key = name});
     } else {
-      errors_.add(node_line(entry.first), errors::FieldKeyNotSingle{.key = name});
+      errors_.add_at_line(node_line(entry.first), errors::FieldKeyNotSingle{.key = name});
     }
   }
 }
 
-bool YamlFields::read_section(std::string_view name, const ReadCallback& callback) {
-  const YAML::Node node = member(name);
+bool YamlFieldReader::read_section(std::string_view name, const ReadCallback& callback) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return false;
   if (!node.IsMap()) {
     add_error(name, errors::FieldNotSection{});
@@ -314,8 +314,8 @@ bool YamlFields::read_section(std::string_view name, const ReadCallback& callbac
   return true;
 }
 
-void YamlFields::read_map(std::string_view name, const std::function<void(const std::string& key, YamlFields&)>& on_item) {
-  const YAML::Node node = member(name);
+void YamlFieldReader::read_map(std::string_view name, const std::function<void(const std::string& key, YamlFieldReader&)>& on_item) {
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (!node.IsMap()) return add_error(name, errors::FieldNotNamed{});
   for (const auto& entry : node) {
@@ -323,17 +323,17 @@ void YamlFields::read_map(std::string_view name, const std::function<void(const 
     const std::string path = fmt::format("{}.{}", field_path(name), key);
     errors_.record_line(path, node_line(entry.first));
     if (!entry.second.IsMap() && !entry.second.IsNull()) {
-      errors_.add(node_line(entry.first), errors::FieldKeyNotSection{.key = path});
+      errors_.add_at_line(node_line(entry.first), errors::FieldKeyNotSection{.key = path});
       continue;
     }
     read_mapping(errors_, entry.second.IsMap() ? entry.second : YAML::Node(YAML::NodeType::Map), path,
-                 [&](YamlFields& fields) { on_item(key, fields); });
+                 [&](YamlFieldReader& fields) { on_item(key, fields); });
   }
 }
 
-void YamlFields::read_list(std::string_view name, const ReadCallback& on_item,
+void YamlFieldReader::read_list(std::string_view name, const ReadCallback& on_item,
                       const std::function<Result<>(const std::string&)>& on_scalar) {
-  const YAML::Node node = member(name);
+  const YAML::Node node = find_member(name);
   if (!node.IsDefined()) return;
   if (!node.IsSequence()) return add_error(name, errors::FieldNotList{});
   for (std::size_t i = 0; i < node.size(); ++i) {
@@ -344,7 +344,7 @@ void YamlFields::read_list(std::string_view name, const ReadCallback& on_item,
     } else if (node[i].IsScalar() && on_scalar) {
       if (const auto done = on_scalar(node[i].Scalar()); !done) errors_.add_field_error(path, done.error());
     } else {
-      errors_.add(node_line(node[i]), errors::FieldItemNotMapping{.key = path});
+      errors_.add_at_line(node_line(node[i]), errors::FieldItemNotMapping{.key = path});
     }
   }
 }

@@ -21,31 +21,31 @@ ArchiveProgress read_archive_progress(Database& database);
 // Numbers up to these may have been used before a restore, so new ones are higher.
 struct SequenceFloors {
   ReleaseNumber release_number = 0;
-  std::uint64_t change_request = 0, release_id = 0;
+  std::uint64_t change_request_number = 0, release_id = 0;
 };
 
-struct ApplyCursor {
-  Position position;
-  std::string timeline;       // Timeline::id
+struct ApplyState {
+  AppliedPosition position;
+  std::string timeline_id;       // Timeline::id
   std::uint64_t keyring_generation = 0;  // number of the keyring; 0: there is none, and nothing is encrypted
-  std::string key_ids;        // keyring_key_ids() of the keyring
+  std::string keyring_key_ids;        // keyring_key_ids() of the keyring
   Revision schema_revision = 0;       // revision of the newest schema; 0: there is none
-  ArchiveProgress archived;
-  SequenceFloors floors;
+  ArchiveProgress archive_progress;
+  SequenceFloors sequence_floors;
   std::uint64_t last_release_id = 0;  // ids
   std::uint64_t last_audit_id = 0;
   AuditQuotas audit_quotas;
-  IdempotencyStore idempotency_keys;
+  IdempotencyStore idempotency_store;
   LatestReleaseCache latest_releases;
   ChangeRulesCache change_rules;
-  ChangeSet changes;             // changes since State::take_changes()
+  ChangeSet pending_changes;             // changes since State::take_changes()
   std::set<std::string> gray_addresses;  // keys of configs in gray_history
 };
 
-Position read_position(Database& database);
-void write_position(Database& database, const Position& position);
-ApplyCursor read_cursor(Database& database);
+AppliedPosition read_position(Database& database);
+void write_position(Database& database, const AppliedPosition& position);
+ApplyState read_apply_state(Database& database);
 // Reads only the members that are needed to check a command, not the counters for writing.
-ApplyCursor read_dry_run_cursor(Database& database);
+ApplyState read_dry_run_apply_state(Database& database);
 
 }  // namespace cc::state

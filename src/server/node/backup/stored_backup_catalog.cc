@@ -1,4 +1,4 @@
-#include "server/node/backup/backup_list.h"
+#include "server/node/backup/stored_backup_catalog.h"
 
 #include <algorithm>
 #include <utility>
@@ -11,14 +11,14 @@ namespace cc::node {
 namespace {
 
 contract::BackupInfo to_backup_info(const backup::StoredBackup& stored) {
-  contract::BackupInfo out{.name = stored.file.name, .size_bytes = stored.bytes, .outcome = "unreadable", .error = stored.error};
-  if (!stored.manifest || !stored.error.empty()) return out;
-  out.created_at = stored.manifest->time;
-  out.timeline = stored.manifest->summary.timeline.id;
-  out.revision = stored.manifest->summary.position.revision;
+  contract::BackupInfo out{.name = stored.file.name, .size_bytes = stored.size_bytes, .outcome = "unreadable", .error = stored.read_error};
+  if (!stored.manifest || !stored.read_error.empty()) return out;
+  out.created_at = stored.manifest->created_at;
+  out.timeline = stored.manifest->state_summary.timeline.id;
+  out.revision = stored.manifest->state_summary.position.revision;
   out.outcome = stored.verified_at ? "verified" : "not_verified";
   out.verified_at = stored.verified_at;
-  out.restore_tested_at = stored.restored_at;
+  out.restore_tested_at = stored.restore_tested_at;
   return out;
 }
 
@@ -27,7 +27,7 @@ contract::BackupInfo to_backup_info(const backup::StoredBackup& stored) {
 void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, const Settings& settings) {
   const auto file = find_state_file(settings);
   if (!file) return;
-  const auto local_timeline = state::read_file_timeline(*file);
+  const auto local_timeline = state::read_timeline_from_file(*file);
   if (!local_timeline) return;
   std::vector<backup::StoredBackup> local, others;
   for (backup::StoredBackup& stored : backups)
@@ -36,8 +36,8 @@ void partition_by_local_timeline(std::vector<backup::StoredBackup>& backups, con
   backups = std::move(local);
 }
 
-Result<contract::ListBackupsResponse> StoredBackupList::list_backups() {
-  TRY(const auto storage, open_storage(settings_, clock_));
+Result<contract::ListBackupsResponse> StoredBackupCatalog::list_backups() {
+  TRY(const auto storage, open_backup_storage(settings_, clock_));
   contract::ListBackupsResponse report{.location = storage->location("")};
   TRY(auto backups, backup::list_backups(storage, settings_.security.encryption_key, clock_.wall_time()));
   partition_by_local_timeline(backups, settings_);
@@ -46,12 +46,12 @@ Result<contract::ListBackupsResponse> StoredBackupList::list_backups() {
   if (scheduler_ == nullptr) return report;
   report.schedule = settings_.backup.cron;
   if (const auto cron = backup::CronSchedule::parse(settings_.backup.cron)) {
-    if (const auto next = cron->next(clock_.wall_time())) report.next_backup_at = *next;
+    if (const auto next = cron->next_run_time(clock_.wall_time())) report.next_backup_at = *next;
   }
   const BackupScheduler::Status status = scheduler_->status();
   report.last_attempt_at = status.last_attempt_at;
-  report.successes = status.successes;
-  report.failures = status.failures;
+  report.successes = status.success_count;
+  report.failures = status.failure_count;
   return report;
 }
 
