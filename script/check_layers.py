@@ -16,6 +16,11 @@ ONE_WAY = [
     (re.compile(r"\basio::detached\b"), (), "TaskGroup::spawn (base/async/task.h)"),
     (re.compile(r"system_clock::now|\btime\(nullptr\)|gettimeofday"), ("src/base/",), "Clock (base/clock.h)"),
     (re.compile(r"\bstd::regex\b"), (), "plain parsing"),
+    (
+        re.compile(r"\bstd::(\w*mutex|lock_guard|(scoped|unique|shared)_lock|condition_variable(_any)?)\b"),
+        ("src/base/mutex.h",),
+        "Mutex, MutexLock and CondVar (base/mutex.h)",
+    ),
 ]
 
 # Services and protocols open secrets for a caller. These files may get at them in another way, for these reasons.

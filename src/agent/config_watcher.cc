@@ -15,6 +15,7 @@
 #include "agent/errors.h"
 #include "agent/logger.h"
 #include "api_client/errors.h"
+#include "base/mutex.h"
 
 namespace cc::agent {
 namespace {
@@ -96,14 +97,14 @@ ConfigWatcher::~ConfigWatcher() {
 
 std::optional<ConfigSet> ConfigWatcher::take_update() {
   std::uint64_t count = 0;
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (::read(change_fd_, &count, sizeof count) < 0) count = 0;  // it was not readable
   return std::exchange(latest_, std::nullopt);
 }
 
 void ConfigWatcher::publish_update(const ConfigSet& configs) {
   save_or_warn(cache_, configs);
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   latest_ = configs;
   const std::uint64_t increment = 1;
   if (::write(change_fd_, &increment, sizeof increment) < 0) return;  // it is already readable

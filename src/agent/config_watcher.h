@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -11,6 +10,7 @@
 #include "agent/config_set.h"
 #include "agent/disk_cache.h"
 #include "agent/status_reporter.h"
+#include "base/mutex.h"
 
 namespace cc::agent {
 
@@ -48,8 +48,8 @@ class ConfigWatcher {
   const std::vector<std::string> selectors_;
   const DiskCache cache_;
   const int change_fd_;
-  std::mutex mutex_;
-  std::optional<ConfigSet> latest_;
+  Mutex mutex_;
+  std::optional<ConfigSet> latest_ GUARDED_BY(mutex_);
   std::jthread thread_;
 };
 

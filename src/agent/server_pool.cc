@@ -6,6 +6,7 @@
 #include "agent/errors.h"
 #include "agent/logger.h"
 #include "api_client/watch.h"
+#include "base/mutex.h"
 
 namespace cc::agent {
 namespace {
@@ -41,19 +42,19 @@ Result<http::Client*> ServerPool::connection() {
                                              .key_file = options_.key_file,
                                              .timeout = options_.timeout,
                                              .headers = options_.instance_headers}));
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (interrupted_) return fail(errors::AgentStopped{});
   return &client_.emplace(std::move(created));
 }
 
 void ServerPool::disconnect() {
   if (on_disconnect_) on_disconnect_();
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   client_.reset();
 }
 
 void ServerPool::interrupt() {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   interrupted_ = true;
   if (client_) client_->interrupt();
 }

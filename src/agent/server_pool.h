@@ -4,12 +4,12 @@
 
 #include <chrono>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "api_client/failover.h"
 #include "net/http/client/client.h"
@@ -50,9 +50,9 @@ class ServerPool {
   ServerPoolOptions options_;
   api_client::Failover failover_;
   std::function<void()> on_disconnect_;
-  std::mutex mutex_;  // protects the members that interrupt() uses
+  Mutex mutex_;  // also serializes changes of client_ with interrupt(); the sending thread reads it without the lock
   std::optional<http::Client> client_;
-  bool interrupted_ = false;
+  bool interrupted_ GUARDED_BY(mutex_) = false;
 };
 
 // Whether the request may succeed later: no server was reached, or it was busy.

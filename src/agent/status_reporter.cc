@@ -11,6 +11,7 @@
 
 #include "agent/logger.h"
 #include "api_client/call.h"
+#include "base/mutex.h"
 #include "contract/cluster/instances.h"
 
 namespace cc::agent {
@@ -57,10 +58,10 @@ StatusReporter::StatusReporter(ServerPoolOptions options)
 
 StatusReporter::~StatusReporter() {
   {
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     is_closing_ = true;
     state_changed_.notify_all();
-    state_changed_.wait_for(lock, kReportTimeout, [this] { return is_stopped_ || !has_unsent_result(); });
+    state_changed_.wait_for(lock, kReportTimeout, [this]() REQUIRES(mutex_) { return is_stopped_ || !has_unsent_result(); });
   }
   servers_.interrupt();
   thread_.join();
@@ -68,7 +69,7 @@ StatusReporter::~StatusReporter() {
 
 void StatusReporter::report(const std::vector<ConfigReport>& reports) {
   const SteadyTime now = steady_now();
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   std::map<std::string, QueuedReport> next;
   for (const ConfigReport& item : reports) {
     const auto known = reports_by_address_.find(item.address);
@@ -81,20 +82,18 @@ void StatusReporter::report(const std::vector<ConfigReport>& reports) {
 
 void StatusReporter::resend_all() {
   const SteadyTime soon = steady_now() + kResendDelay;
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   for (auto& [address, entry] : reports_by_address_)
     entry.due_at = std::min(entry.due_at, soon);
   state_changed_.notify_all();
 }
 
-// requires: the mutex is locked
 bool StatusReporter::has_unsent_result() const {
   return std::ranges::any_of(reports_by_address_, [](const auto& item) {
     return !item.second.is_sent && item.second.report.state != ApplyState::applying;
   });
 }
 
-// requires: the mutex is locked
 std::vector<ConfigReport> StatusReporter::take_due_reports() {
   const SteadyTime now = steady_now();
   std::vector<ConfigReport> due;
@@ -127,7 +126,7 @@ Result<> StatusReporter::send(const std::vector<ConfigReport>& reports) {
 
 void StatusReporter::run() {
   std::string logged;
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (!is_stopped_) {
     const bool is_last = is_closing_;
     const std::vector<ConfigReport> due = take_due_reports();

@@ -1,9 +1,7 @@
 // Tells the servers which configs this instance has applied or refused: docs/users/instances.md.
 #pragma once
 
-#include <condition_variable>
 #include <map>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <vector>
@@ -11,6 +9,7 @@
 #include "base/clock.h"
 #include "agent/output_tracker.h"
 #include "agent/server_pool.h"
+#include "base/mutex.h"
 
 namespace cc::agent {
 
@@ -37,16 +36,17 @@ class StatusReporter {
   };
 
   void run();
-  std::vector<ConfigReport> take_due_reports();
-  bool has_unsent_result() const;
+  std::vector<ConfigReport> take_due_reports() REQUIRES(mutex_);
+  bool has_unsent_result() const REQUIRES(mutex_);
   Result<> send(const std::vector<ConfigReport>& reports);
 
   ServerPool servers_;
-  std::mutex mutex_;  // protects the next four
-  std::map<std::string, QueuedReport> reports_by_address_;
-  SteadyTime retry_at_{};
-  bool is_closing_ = false, is_stopped_ = false;
-  std::condition_variable state_changed_;
+  Mutex mutex_;
+  std::map<std::string, QueuedReport> reports_by_address_ GUARDED_BY(mutex_);
+  SteadyTime retry_at_ GUARDED_BY(mutex_){};
+  bool is_closing_ GUARDED_BY(mutex_) = false;
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
+  CondVar state_changed_;
   std::thread thread_;
 };
 

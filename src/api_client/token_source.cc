@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdlib>
 #include <memory>
-#include <mutex>
 #include <utility>
 
 #include <boost/json.hpp>
@@ -12,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "api_client/errors.h"
 #include "net/http/client/client.h"
@@ -52,7 +52,7 @@ class GitHubTokenCache {
   GitHubTokenCache(http::Client runner, std::string target) : runner_(std::move(runner)), target_(std::move(target)) {}
 
   Result<std::string> get() {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     const SteadyTime now = steady_now();
     if (!token_.empty() && now < fetched_at_ + token_lifetime(token_) / 2) return token_;
     auto renewed = fetch();
@@ -66,7 +66,7 @@ class GitHubTokenCache {
   }
 
  private:
-  Result<std::string> fetch() {
+  Result<std::string> fetch() REQUIRES(mutex_) {
     TRY(const http::ClientResponse response,
         runner_.send({.target = target_, .headers = {{"User-Agent", "config-center"}}}));
     const boost::json::value token = parse_json_member(response.body, "value");
@@ -76,10 +76,11 @@ class GitHubTokenCache {
                 errors::GithubAnsweredWithoutToken{.status = response.status});
   }
 
-  std::mutex mutex_;  // the agent watches and reports on two threads
-  http::Client runner_;
-  std::string target_, token_;
-  SteadyTime fetched_at_{};
+  Mutex mutex_;  // the agent watches and reports on two threads
+  http::Client runner_ GUARDED_BY(mutex_);
+  std::string target_ GUARDED_BY(mutex_);
+  std::string token_ GUARDED_BY(mutex_);
+  SteadyTime fetched_at_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace

@@ -4,9 +4,10 @@
 #include <atomic>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
+
+#include "base/mutex.h"
 
 namespace cc {
 
@@ -15,7 +16,7 @@ class CounterMap {
   void add(std::string_view name, std::uint64_t amount = 1) {
     auto count = counts_.find(name);
     if (count == counts_.end()) {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       count = counts_.try_emplace(std::string(name)).first;
     }
     count->second.store(count->second.load(std::memory_order_relaxed) + amount, std::memory_order_relaxed);
@@ -23,19 +24,19 @@ class CounterMap {
 
   // Only on the thread that increments them.
   void remove(const std::string& name) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     counts_.erase(name);
   }
 
   // Adds the counters to `totals`.
   void merge_into(std::map<std::string, std::uint64_t>& totals) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& [name, count] : counts_)
       totals[name] += count.load(std::memory_order_relaxed);
   }
 
  private:
-  mutable std::mutex
+  mutable Mutex
       mutex_;  // guards insertions and removals against readers on other threads; the owner reads without it
   std::map<std::string, std::atomic<std::uint64_t>, std::less<>> counts_;
 };

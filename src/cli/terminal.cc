@@ -17,6 +17,7 @@
 #include <termios.h>
 
 #include "base/error_json.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "base/text/table.h"
 #include "cli/deferred_signals.h"
@@ -211,7 +212,7 @@ void CountdownProgressBar::set_remaining(std::uint64_t remaining) {
 WaitIndicator::WaitIndicator(std::string label) : label_(std::move(label)), is_tty_(is_stderr_tty()) {
   thread_ = std::jthread([this](const std::stop_token& stop) {
     const std::chrono::seconds interval = is_tty_ ? std::chrono::seconds(1) : kProgressLineInterval;
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     for (std::chrono::seconds elapsed{0};; elapsed += interval) {
       if (is_tty_ || elapsed.count() > 0) draw(elapsed);
       stop_cv_.wait_for(lock, stop, interval, [] { return false; });

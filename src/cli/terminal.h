@@ -2,15 +2,14 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
 #include <utility>
 
+#include "base/mutex.h"
 #include "base/result.h"
 
 namespace cc::cli {
@@ -83,8 +82,8 @@ class WaitIndicator {
   void draw(std::chrono::seconds elapsed) const;
   const std::string label_;
   const bool is_tty_;  // on a terminal: a single line, which is removed at the end
-  std::mutex mutex_;
-  std::condition_variable_any stop_cv_;
+  Mutex mutex_;  // only for waits on stop_cv_
+  StoppableCondVar stop_cv_;
   std::jthread thread_;
 };
 

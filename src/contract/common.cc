@@ -1,10 +1,10 @@
 #include "contract/common.h"
 
 #include <forward_list>
-#include <mutex>
 
 #include <fmt/format.h>
 
+#include "base/mutex.h"
 #include "contract/errors.h"
 
 namespace cc::contract {
@@ -77,9 +77,9 @@ RecordDescriptor describe(TypeTag<PageRequest> tag) {
 }
 
 RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
-  static std::mutex mutex;
-  static std::forward_list<std::string> texts;
-  const std::lock_guard lock(mutex);
+  static Mutex mutex;
+  static std::forward_list<std::string> texts GUARDED_BY(mutex);
+  const MutexLock lock(mutex);
   return {.name = texts.emplace_front(fmt::format("{}Page", item.metadata.name)),
           .description = "One page. To get the next one, use cursor={next}; the last page has no next.",
           .example = texts.emplace_front(fmt::format(R"({{"items": [{}]}})", item.metadata.example))};

@@ -1,5 +1,7 @@
 #include "monitoring/request_stats.h"
 
+#include "base/mutex.h"
+
 namespace cc::monitoring {
 
 void RequestStats::record(std::string_view route, std::string_view method, unsigned status,
@@ -8,7 +10,7 @@ void RequestStats::record(std::string_view route, std::string_view method, unsig
   auto count = counts_.find(std::tuple(route, method, status));
   auto latency = latency_by_route_.find(route);
   if (count == counts_.end() || latency == latency_by_route_.end()) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     count = counts_.try_emplace(RouteMethodStatus(route, method, status)).first;
     latency = latency_by_route_.try_emplace(std::string(route)).first;
   }
@@ -18,7 +20,7 @@ void RequestStats::record(std::string_view route, std::string_view method, unsig
 
 void RequestStats::merge_into(std::map<RouteMethodStatus, std::uint64_t>& counts,
                            std::map<std::string, Histogram::Snapshot>& latency_by_route) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& [key, count] : counts_)
     counts[key] += count.load(std::memory_order_relaxed);
   for (const auto& [route, latency] : latency_by_route_)

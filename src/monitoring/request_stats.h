@@ -5,12 +5,12 @@
 #include <atomic>
 #include <chrono>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
 
+#include "base/mutex.h"
 #include "monitoring/histogram.h"
 
 namespace cc::monitoring {
@@ -33,7 +33,7 @@ class RequestStats {
              std::tuple<std::string_view, std::string_view, unsigned>(b);
     }
   };
-  mutable std::mutex mutex_;  // protects insertions while another thread reads; the owner thread reads without it
+  mutable Mutex mutex_;  // protects insertions while another thread reads; the owner thread reads without it
   std::map<RouteMethodStatus, std::atomic<std::uint64_t>, KeyLess> counts_;
   std::map<std::string, Histogram, std::less<>> latency_by_route_;
 };

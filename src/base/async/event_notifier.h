@@ -2,10 +2,10 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
-#include <mutex>
 #include <stop_token>
+
+#include "base/mutex.h"
 
 namespace cc {
 
@@ -13,7 +13,7 @@ class EventNotifier {
  public:
   void notify() {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       ++notification_count_;
     }
     notified_.notify_all();
@@ -21,22 +21,22 @@ class EventNotifier {
 
   // The number of notifications so far.
   std::uint64_t notification_count() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return notification_count_;
   }
 
   // Waits until there were more notifications than `last_seen_count`, for `timeout`, or until a stop is requested. Returns the
   // number of notifications; pass it to the next call, so that none is missed.
   std::uint64_t wait(std::uint64_t last_seen_count, std::chrono::milliseconds timeout, const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
-    notified_.wait_for(lock, stop, timeout, [&] { return notification_count_ > last_seen_count; });
+    MutexLock lock(mutex_);
+    notified_.wait_for(lock, stop, timeout, [&]() REQUIRES(mutex_) { return notification_count_ > last_seen_count; });
     return notification_count_;
   }
 
  private:
-  mutable std::mutex mutex_;
-  std::condition_variable_any notified_;
-  std::uint64_t notification_count_ = 0;  // guarded by mutex_
+  mutable Mutex mutex_;
+  StoppableCondVar notified_;
+  std::uint64_t notification_count_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace cc

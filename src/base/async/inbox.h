@@ -2,12 +2,13 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <utility>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
+
+#include "base/mutex.h"
 
 namespace cc {
 
@@ -22,7 +23,7 @@ class Inbox {
 
   void post(Message message) {  // thread-safe
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       messages_.push_back(std::move(message));
       if (messages_.size() > 1) return;  // the first message has already posted drain()
     }
@@ -33,7 +34,7 @@ class Inbox {
   void drain() {
     std::vector<Message> batch;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       batch.swap(messages_);
     }
     for (Message& message : batch)
@@ -42,8 +43,8 @@ class Inbox {
 
   boost::asio::io_context& io_;
   std::function<void(Message)> on_message_;
-  std::mutex mutex_;
-  std::vector<Message> messages_;  // guarded by mutex_
+  Mutex mutex_;
+  std::vector<Message> messages_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc

@@ -2,16 +2,16 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
-#include <mutex>
 #include <stop_token>
+
+#include "base/mutex.h"
 
 namespace cc {
 
 inline void interruptible_sleep(std::chrono::milliseconds duration, const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any stopped;
-  std::unique_lock lock(mutex);
+  Mutex mutex;  // only for the wait
+  StoppableCondVar stopped;
+  MutexLock lock(mutex);
   stopped.wait_for(lock, stop, duration, [] { return false; });
 }
 

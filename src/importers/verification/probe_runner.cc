@@ -3,11 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <thread>
 #include <utility>
+
+#include "base/mutex.h"
 
 namespace cc::verification {
 namespace {
@@ -90,7 +91,7 @@ class ProbeRunner {
     if (credential && !was_denied(probe)) {
       TRY(http::ClientResponse response, send_to_target(probe, &*credential, thread));
       if (!is_access_denied(response)) return response;
-      const std::scoped_lock lock(mutex_);
+      const MutexLock lock(mutex_);
       if (denied_.emplace(probe.application, probe.is_secret_in_target).second)
         findings.push_back(denial_finding(*credential));
     }
@@ -99,7 +100,7 @@ class ProbeRunner {
 
   // Each refusal is an audit record, so an application is not refused again for each of its configs.
   bool was_denied(const Probe& probe) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return denied_.contains({probe.application, probe.is_secret_in_target});
   }
 
@@ -135,8 +136,8 @@ class ProbeRunner {
   const std::vector<TargetConnection>& targets_;
   const ApolloSigner& sign_;
   std::vector<SourceClient> sources_;
-  std::mutex mutex_;
-  std::set<std::pair<std::string, bool>> denied_;  // applications, and whether it was for a secret config
+  Mutex mutex_;
+  std::set<std::pair<std::string, bool>> denied_ GUARDED_BY(mutex_);  // applications, and whether it was for a secret config
 };
 
 // If the plain read of a config differs, its variants differ for the same cause, and are left out.
@@ -169,12 +170,12 @@ Result<ProbeResults> run_probes(const VerificationScope& scope, const ProbePlan&
                     const ApolloSigner& sign, const std::function<void()>& on_progress) {
   ProbeRunner runner(scope, plan, targets, sign);
   std::vector<ProbeResults> results(plan.probes.size());
-  std::mutex progress;
+  Mutex progress;  // serializes on_progress()
   const auto run_one = [&](std::size_t index, std::size_t thread) -> Result<> {
     const Probe& probe = plan.probes[index];
     TRY(results[index],
         probe.checks_access_only ? runner.compare_access(probe, thread) : runner.compare_content(probe, thread));
-    const std::scoped_lock lock(progress);
+    const MutexLock lock(progress);
     on_progress();
     return {};
   };

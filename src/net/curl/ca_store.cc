@@ -4,7 +4,6 @@
 
 #include <chrono>
 #include <map>
-#include <mutex>
 #include <utility>
 
 #include <openssl/err.h>
@@ -13,6 +12,7 @@
 
 #include "base/clock.h"
 #include "base/crypto/certificate_authority.h"
+#include "base/mutex.h"
 
 namespace cc::curl {
 namespace {
@@ -49,10 +49,10 @@ X509_STORE* load_ca_store(const std::string& ca_file, TrustPolicy trust_policy) 
 }  // namespace
 
 bool install_ca_store(void* ssl_context, const std::string& ca_file, TrustPolicy trust_policy) {
-  static std::mutex mutex;
+  static Mutex mutex;
   // Never destroyed, because OpenSSL can be shut down earlier.
-  static auto* const stores = new std::map<std::pair<std::string, TrustPolicy>, CachedCaStore>();
-  const std::lock_guard lock(mutex);
+  static auto* const stores GUARDED_BY(mutex) = new std::map<std::pair<std::string, TrustPolicy>, CachedCaStore>();
+  const MutexLock lock(mutex);
   CachedCaStore& cached = (*stores)[std::pair(ca_file, trust_policy)];
   if (cached.store == nullptr || steady_now() - cached.loaded_at >= kCaStoreTtl) {
     X509_STORE_free(cached.store);

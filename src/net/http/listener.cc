@@ -4,13 +4,13 @@
 
 #include <limits>
 #include <map>
-#include <mutex>
 #include <utility>
 
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 
+#include "base/mutex.h"
 #include "net/http/errors.h"
 #include "net/http/logger.h"
 #include "net/http/proxy/forwarded_headers.h"
@@ -57,7 +57,7 @@ Result<tcp::endpoint> resolve_endpoint(asio::io_context& context, const std::str
 class PortRegistry {
  public:
   bool check_available(const tcp::endpoint& endpoint, boost::system::error_code& error) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (endpoint.port() != 0 && !ports_.contains(endpoint)) {
       asio::io_context probe_context;
       tcp::acceptor probe(probe_context);
@@ -68,17 +68,17 @@ class PortRegistry {
     return true;
   }
   void acquire(const tcp::endpoint& endpoint) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++ports_[endpoint];
   }
   void release(const tcp::endpoint& endpoint) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (--ports_[endpoint] == 0) ports_.erase(endpoint);
   }
 
  private:
-  std::mutex mutex_;
-  std::map<tcp::endpoint, int> ports_;
+  Mutex mutex_;
+  std::map<tcp::endpoint, int> ports_ GUARDED_BY(mutex_);
 };
 
 PortRegistry& port_registry() {

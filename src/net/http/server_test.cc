@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/mutex.h"
 #include "net/http/server_test_base.h"
 
 namespace cc::http {
@@ -355,10 +356,10 @@ TEST_F(HttpServer, Returns500AfterAnExceptionAndKeepsTheConnection) {
 
 TEST_F(HttpServer, ReportsEachResponse) {
   std::vector<std::string> seen;
-  std::mutex mutex;
+  Mutex mutex;  // guards `seen`
   options.on_response = [&](std::string_view route, Method method, unsigned status,
                             std::optional<std::chrono::nanoseconds> duration) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     seen.push_back(fmt::format("{} {} {} {}", to_string(method), route, status, duration ? duration->count() : -1));
   };
   add_route(Method::get, "/takes/{ms}", [&](Request& request) {

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <functional>
 #include <limits>
-#include <mutex>
 #include <thread>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "server/archive/mismatches.h"
 #include "server/archive/errors.h"
 #include "server/archive/logger.h"
@@ -101,7 +101,7 @@ struct Archive::Impl {
   }
 
   LagMeasurement measurement() const {
-    const std::lock_guard lock(measurement_mutex);
+    const MutexLock lock(measurement_mutex);
     return measurement_;
   }
 
@@ -113,8 +113,8 @@ struct Archive::Impl {
     return std::nullopt;
   }
 
-  // The position of an archive that ends at `feed_position`. requires: `feed_mutex` is locked
-  Result<ArchivePosition> make_position(const state::FeedPosition& feed_position) const {
+  // The position of an archive that ends at `feed_position`.
+  Result<ArchivePosition> make_position(const state::FeedPosition& feed_position) const REQUIRES(feed_mutex) {
     TRY(const state::FeedHead local, feed.read_head({}));
     TRY(const state::FeedBatch missing, feed.read_batch(feed_position, {.max_releases = 1}, {}));
     ArchivePosition position{.cluster_id = local.cluster_id, .complete_up_to = feed_position, .high_water_mark = feed_position, .revision = local.revision};
@@ -129,8 +129,7 @@ struct Archive::Impl {
 
   // Without the primary there are two other sources of its position: the replicas, and the state, in which the leader
   // records it. The state is the only one after a restart, or if only this node cannot reach the database.
-  // requires: `feed_mutex` is locked
-  Result<> estimate_position(const LagMeasurement& before, const LagMeasurement& now) {
+  Result<> estimate_position(const LagMeasurement& before, const LagMeasurement& now) REQUIRES(feed_mutex) {
     const std::vector<ServerState> states = servers.server_states();
     if (std::ranges::any_of(states, [](const ServerState& entry) { return entry.reachable && entry.is_primary; })) return {};
     const auto is_newer = [&](const state::FeedPosition& feed_position) {
@@ -151,7 +150,7 @@ struct Archive::Impl {
 
   // Measures the age of the oldest data that the archive does not have, from its last known position.
   Result<> measure_lag() {
-    const std::lock_guard lock(feed_mutex);
+    const MutexLock lock(feed_mutex);
     TRY(const state::FeedHead local, feed.read_head({}));
     if (local.cluster_id.empty()) return {};
     LagMeasurement now{.cluster_id = local.cluster_id, .min_position = local.archive_position};
@@ -165,18 +164,18 @@ struct Archive::Impl {
     const bool behind = oldest != Timestamp::max();
     if (behind) now.lag = std::max(clock.wall_time() - oldest, std::chrono::milliseconds(0));
     now.stalled = stall.check_stalled(feed_position, behind, clock.now());
-    const std::lock_guard measured_lock(measurement_mutex);
+    const MutexLock measured_lock(measurement_mutex);
     measurement_ = std::move(now);
     return {};
   }
 
   const Clock& clock;
   ConnectionPool pool;
-  std::mutex feed_mutex;            // locked while the feed is read
-  state::ChangeFeed feed;        // guarded by reading
-  state::StallDetector stall;  // guarded by reading
-  mutable std::mutex measurement_mutex;
-  LagMeasurement measurement_;  // guarded by measurement_mutex
+  Mutex feed_mutex;
+  state::ChangeFeed feed GUARDED_BY(feed_mutex);
+  state::StallDetector stall GUARDED_BY(feed_mutex);
+  mutable Mutex measurement_mutex;
+  LagMeasurement measurement_ GUARDED_BY(measurement_mutex);
   ServerMonitor servers;
   ArchiveWriter projection;
 };
@@ -356,7 +355,7 @@ Result<Archive::VerifyResult> Archive::verify_batch(const state::FeedPosition& a
     if (position->is_rebuilding()) {
       return fail(errors::ArchiveRebuilding{});
     }
-    const std::lock_guard lock(impl_->feed_mutex);
+    const MutexLock lock(impl_->feed_mutex);
     TRY(state::FeedBatch local, impl_->feed.read_batch(after, {.include_gray_contents = true}, deadline));
     // Data that is not archived yet is no difference.
     std::erase_if(local.releases, [&](const auto& entry) { return entry.id > position->complete_up_to.release_id; });
@@ -392,7 +391,7 @@ Result<> Archive::for_each_encrypted_item(const std::function<Result<>(Encrypted
   TRY(const std::size_t server, impl_->servers.find_primary_index({}));
   state::FeedHead local;
   {
-    const std::lock_guard lock(impl_->feed_mutex);
+    const MutexLock lock(impl_->feed_mutex);
     TRY(local, impl_->feed.read_head(deadline));
   }
   const SteadyTime give_up_at = impl_->make_deadline(deadline).expires_at;
@@ -434,7 +433,7 @@ Result<> Archive::request_rebuild(const Deadline& deadline) {
     if (!position) return fail(errors::ArchiveNotCreated{});
     state::FeedHead latest;
     {
-      const std::lock_guard lock(impl_->feed_mutex);
+      const MutexLock lock(impl_->feed_mutex);
       TRY(latest, impl_->feed.read_head(deadline));
     }
     connection.begin();

@@ -4,6 +4,7 @@
 
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
+#include "base/mutex.h"
 #include "server/archive/errors.h"
 #include "server/archive/logger.h"
 #include "store/state/feed/projection_throttle.h"
@@ -34,13 +35,13 @@ ArchiveWriter::ArchiveWriter(ConnectionPool& pool, ServerMonitor& server_monitor
     : pool_(pool), server_monitor_(server_monitor), feed_(std::move(state_file)), commit_notifier_(commit_notifier), clock_(clock) {}
 
 ArchiveWriter::Status ArchiveWriter::status() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return status_;
 }
 
 void ArchiveWriter::run(const std::stop_token& stop) {
   const auto update_status = [this](auto update) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     update(status_);
   };
   wait_for_cluster_init(stop);
@@ -149,7 +150,7 @@ Result<ArchivePosition> ArchiveWriter::start_writing(Connection& connection) {
          {"was", previous.release_id},
          {"audit", position->complete_up_to.audit_id},
          {"audit_was", previous.audit_id}});
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++status_.position_regression_count;
   }
   max_position_ = position->complete_up_to;
@@ -207,13 +208,13 @@ Result<bool> ArchiveWriter::is_archive_unchanged(std::size_t server_index, const
 void ArchiveWriter::record_position(const ArchivePosition& position) {
   max_position_ = max_position(max_position_, position.complete_up_to);
   server_monitor_.record_position(position);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   status_.position = position;
   status_.error.clear();
 }
 
 void ArchiveWriter::record_batch() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++status_.batch_count;
 }
 

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <atomic>
-#include <mutex>
 #include <stop_token>
 #include <string>
 
 #include "base/async/event_notifier.h"
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "server/archive/connection_pool.h"
 #include "server/archive/server_monitor.h"
 #include "server/archive/batch_writer.h"
@@ -58,8 +58,8 @@ class ArchiveWriter {
   std::uint64_t latest_release_id_ = 0;        // the newest release at the last batch
   bool hierarchy_written_ = false;  // since run() was called
   state::FeedPosition max_position_;     // the newest position that this node has seen
-  mutable std::mutex mutex_;
-  Status status_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  Status status_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::archive

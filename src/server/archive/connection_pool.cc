@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
 #include "server/archive/errors.h"
 
 namespace cc::archive {
@@ -26,8 +27,8 @@ ConnectionPool::Lease ConnectionPool::acquire(std::size_t server_index, const Ca
 
 // Returns null if a new connection may be opened.
 std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_index, const CancellableDeadline& deadline) {
-  std::unique_lock lock(mutex_);
-  const auto has_capacity = [&] { return in_use_count_ < options_.max_connections; };
+  MutexLock lock(mutex_);
+  const auto has_capacity = [&]() REQUIRES(mutex_) { return in_use_count_ < options_.max_connections; };
   const bool found = released_.wait_for(lock, deadline.stop_token, deadline.expires_at - clock_.now(), has_capacity);
   if (!found) {
     throw PoolExhaustedError(errors::DatabasePoolExhausted{.size = options_.max_connections});
@@ -49,7 +50,7 @@ std::unique_ptr<Connection> ConnectionPool::reserve_slot(std::size_t server_inde
 
 void ConnectionPool::release(std::size_t server_index, std::unique_ptr<Connection> connection) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     --in_use_count_;
     if (connection && clock_.now() - connection->opened_at() <= options_.max_connection_lifetime)
       idle_connections_.push_back({.server_index = server_index, .connection = std::move(connection)});
@@ -58,7 +59,7 @@ void ConnectionPool::release(std::size_t server_index, std::unique_ptr<Connectio
 }
 
 ConnectionPool::Stats ConnectionPool::stats() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return {.open_connections = idle_connections_.size() + in_use_count_, .connections_in_use = in_use_count_, .connect_count = connect_count_};
 }
 

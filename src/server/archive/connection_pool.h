@@ -1,15 +1,14 @@
 // The connections to the servers of the archive: limited in number and lifetime.
 #pragma once
 
-#include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/archive/connection.h"
 #include "server/archive/errors.h"
@@ -59,11 +58,11 @@ class ConnectionPool {
   PoolOptions options_;
   const Clock& clock_;
   SocketWatchdog watchdog_;
-  mutable std::mutex mutex_;
-  std::condition_variable_any released_;
-  std::vector<IdleConnection> idle_connections_;      // guarded by mutex_
-  std::size_t in_use_count_ = 0;       // guarded by mutex_
-  std::uint64_t connect_count_ = 0;  // guarded by mutex_
+  mutable Mutex mutex_;
+  StoppableCondVar released_;
+  std::vector<IdleConnection> idle_connections_ GUARDED_BY(mutex_);
+  std::size_t in_use_count_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t connect_count_ GUARDED_BY(mutex_) = 0;
 };
 
 class ConnectionPool::Lease {

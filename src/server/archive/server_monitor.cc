@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "base/async/interruptible_sleep.h"
+#include "base/mutex.h"
 #include "server/archive/errors.h"
 
 namespace cc::archive {
@@ -30,17 +31,17 @@ ServerMonitor::ServerMonitor(ConnectionPool& pool, const Clock& clock, std::func
 ServerMonitor::~ServerMonitor() = default;
 
 std::vector<ServerState> ServerMonitor::server_states() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return states_;
 }
 
 std::optional<ArchivePosition> ServerMonitor::last_known_position() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return last_known_position_;
 }
 
 void ServerMonitor::record_position(const ArchivePosition& position) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   last_known_position_ = position;
 }
 
@@ -56,7 +57,7 @@ ServerState ServerMonitor::check_server(std::size_t server_index, const std::sto
   const bool pool_exhausted = !found && found.error().code == Code::exhausted;
   ServerState state = found ? *std::move(found) : ServerState{.error = found.error().message};
   // A full pool is not an error of the server.
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pool_exhausted) return states_[server_index];
   states_[server_index] = state;
   if (state.is_primary) last_known_position_ = state.position.value_or(ArchivePosition());
@@ -80,7 +81,7 @@ Result<std::size_t> ServerMonitor::find_primary_index(const std::stop_token& sto
 }
 
 std::vector<std::size_t> ServerMonitor::select_read_servers(const state::FeedPosition& min_position) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::vector<std::size_t> replicas, primaries;
   ++round_robin_index_;
   for (std::size_t i = 0; i < states_.size(); ++i) {
@@ -92,7 +93,7 @@ std::vector<std::size_t> ServerMonitor::select_read_servers(const state::FeedPos
 }
 
 void ServerMonitor::mark_failed(std::size_t server_index, const Error& error) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   states_[server_index].reachable = false;
   states_[server_index].error = error.message;
 }

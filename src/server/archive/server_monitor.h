@@ -3,13 +3,13 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "server/archive/connection_pool.h"
 #include "server/archive/schema.h"
 
@@ -55,10 +55,10 @@ class ServerMonitor {
   ConnectionPool& pool_;
   const Clock& clock_;
   std::function<void()> on_checked_;
-  mutable std::mutex mutex_;
-  std::vector<ServerState> states_;        // guarded by mutex_
-  std::optional<ArchivePosition> last_known_position_;  // guarded by mutex_
-  std::size_t round_robin_index_ = 0;                   // guarded by mutex_
+  mutable Mutex mutex_;
+  std::vector<ServerState> states_ GUARDED_BY(mutex_);
+  std::optional<ArchivePosition> last_known_position_ GUARDED_BY(mutex_);
+  std::size_t round_robin_index_ GUARDED_BY(mutex_) = 0;
   std::jthread thread_;
 };
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
+
 namespace cc::archive {
 
 SocketWatchdog::SocketWatchdog(const Clock& clock) : clock_(clock), thread_([this](const std::stop_token& stop) { run(stop); }) {}
@@ -14,7 +16,7 @@ SocketWatchdog::~SocketWatchdog() = default;
 std::uint64_t SocketWatchdog::add(WatchedSocket entry) {
   std::uint64_t id = 0;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     id = ++last_id_;
     sockets_by_id_.emplace(id, entry);
   }
@@ -23,12 +25,12 @@ std::uint64_t SocketWatchdog::add(WatchedSocket entry) {
 }
 
 void SocketWatchdog::remove(std::uint64_t id) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   sockets_by_id_.erase(id);
 }
 
 void SocketWatchdog::run(const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (!stop.stop_requested()) {
     const SteadyTime now = clock_.now();
     SteadyTime next = now + std::chrono::hours(1);
@@ -40,7 +42,7 @@ void SocketWatchdog::run(const std::stop_token& stop) {
       next = std::min(next, entry.deadline);
     }
     const std::uint64_t seen = last_id_;
-    changed_.wait_for(lock, stop, next - now, [&] { return last_id_ != seen; });
+    changed_.wait_for(lock, stop, next - now, [&]() REQUIRES(mutex_) { return last_id_ != seen; });
   }
 }
 

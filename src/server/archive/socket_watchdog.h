@@ -2,15 +2,14 @@
 // cancelled, so that the calls fail immediately.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <stop_token>
 #include <thread>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 
 namespace cc::archive {
 
@@ -33,10 +32,10 @@ class SocketWatchdog {
   void run(const std::stop_token& stop);
 
   const Clock& clock_;
-  std::mutex mutex_;
-  std::condition_variable_any changed_;
-  std::map<std::uint64_t, WatchedSocket> sockets_by_id_;  // guarded by mutex_
-  std::uint64_t last_id_ = 0;                    // guarded by mutex_
+  Mutex mutex_;
+  StoppableCondVar changed_;
+  std::map<std::uint64_t, WatchedSocket> sockets_by_id_ GUARDED_BY(mutex_);
+  std::uint64_t last_id_ GUARDED_BY(mutex_) = 0;
   std::jthread thread_;
 };
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "server/identity/ip_address.h"
 #include "server/identity/errors.h"
 
@@ -64,7 +65,7 @@ void Lockout::set_listener(Listener listener) {
 }
 
 Result<> Lockout::check_not_locked(std::string_view user, std::string_view client_ip) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::string login_key = account_network_key(user, client_ip);
   TRYV(check_counter(login_key));
   if (known_logins_.find(login_key) != nullptr) return {};
@@ -82,7 +83,7 @@ Result<> Lockout::check_counter(const std::string& counter_key) {
 }
 
 void Lockout::record_failure(std::string_view user, std::string_view client_ip) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::string account = account_key(user), login_key = account_network_key(user, client_ip);
   const Entry* account_entry = counters_.find(account);
   const bool under_attack =
@@ -95,7 +96,7 @@ void Lockout::record_failure(std::string_view user, std::string_view client_ip) 
 
 // The failures of the network are kept: an attacker may have one valid account.
 void Lockout::record_success(std::string_view user, std::string_view client_ip) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::string login_key = account_network_key(user, client_ip);
   record_login(login_key, client_ip);
   counters_.erase(login_key);
@@ -103,7 +104,7 @@ void Lockout::record_success(std::string_view user, std::string_view client_ip) 
 }
 
 void Lockout::add_known_login(std::string_view user, std::string_view client_ip) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   record_login(account_network_key(user, client_ip), client_ip);
 }
 
@@ -116,24 +117,24 @@ void Lockout::record_login(const std::string& login_key, std::string_view client
 
 bool Lockout::is_known_login(std::string_view user, std::string_view client_ip) {
   const std::string login_key = account_network_key(user, client_ip);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return known_logins_.find(login_key) != nullptr;
 }
 
 unsigned Lockout::network_failure_count(std::string_view client_ip) {
   const std::string network = network_key(client_ip);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const Entry* entry = counters_.find(network);
   return entry == nullptr || is_expired(*entry) ? 0 : entry->failure_count;
 }
 
 bool Lockout::is_known_network(std::string_view client_ip) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return known_networks_.find(network_key(client_ip)) != nullptr;
 }
 
 void Lockout::unlock(std::string_view user) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::string account = account_key(user), prefix = account.substr(0, kAccountPrefixLength);
   std::vector<std::string> keys{account};
   for (const Entry& entry : counters_.entries()) {
@@ -146,7 +147,7 @@ void Lockout::unlock(std::string_view user) {
 }
 
 Lockout::Status Lockout::get_status(std::string_view user) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const Entry* entry = counters_.find(account_key(user));
   if (entry == nullptr) return {};
   const auto remaining = std::chrono::ceil<milliseconds>(entry->locked_until - clock_.now());
@@ -188,7 +189,7 @@ void Lockout::apply_backoff(Entry& entry) {
 }
 
 void Lockout::set_failure_count(const std::string& counter_key, std::uint64_t failure_count) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Entry* entry = counters_.find(counter_key);
   if (entry == nullptr || failure_count <= entry->failure_count) return;
   entry->failure_count = static_cast<unsigned>(std::min<std::uint64_t>(failure_count, 1'000'000));
@@ -196,7 +197,7 @@ void Lockout::set_failure_count(const std::string& counter_key, std::uint64_t fa
 }
 
 void Lockout::apply_remote_lock(const std::string& counter_key, milliseconds remaining) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   Entry& entry = counters_.find_or_insert(counter_key);
   entry.locked_until = std::max(entry.locked_until, clock_.now() + std::min(remaining, options_.max_lock_duration));
   counters_.trim(options_.max_entries);

@@ -13,7 +13,6 @@
 #include <chrono>
 #include <functional>
 #include <list>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -21,6 +20,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 
 namespace cc::identity {
@@ -83,7 +83,7 @@ class Lockout {
     SteadyTime window_start{};                     // time of the last failure; for a network, of the first
     SteadyTime locked_until{};
   };
-  // Sorted by last use. Guarded by mutex_.
+  // Sorted by last use.
   class LruEntries {
    public:
     Entry* find(const std::string& counter_key);
@@ -97,18 +97,21 @@ class Lockout {
     std::unordered_map<std::string, std::list<Entry>::iterator> index_;
   };
 
-  Result<> check_counter(const std::string& counter_key);
-  void record_login(const std::string& login_key, std::string_view client_ip);
-  void increment_counter(const std::string& counter_key, CounterKind kind, unsigned allowed_failures);
-  void apply_backoff(Entry& entry);
+  Result<> check_counter(const std::string& counter_key) REQUIRES(mutex_);
+  void record_login(const std::string& login_key, std::string_view client_ip) REQUIRES(mutex_);
+  void increment_counter(const std::string& counter_key, CounterKind kind, unsigned allowed_failures) REQUIRES(mutex_);
+  void apply_backoff(Entry& entry) REQUIRES(mutex_);
   milliseconds counter_ttl(CounterKind kind) const { return kind == CounterKind::network ? options_.max_lock_duration : 2 * options_.max_lock_duration; }
   bool is_expired(const Entry& entry) const { return clock_.now() - entry.window_start >= counter_ttl(entry.kind); }
 
   const Clock& clock_;
   Options options_;
   Listener listener_;
-  std::mutex mutex_;
-  LruEntries counters_, known_logins_, known_networks_;  // guarded by mutex_; for logins and networks only the names matter
+  Mutex mutex_;
+  // For logins and networks only the names matter.
+  LruEntries counters_ GUARDED_BY(mutex_);
+  LruEntries known_logins_ GUARDED_BY(mutex_);
+  LruEntries known_networks_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::identity

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 
 namespace cc::identity {
 
@@ -18,8 +19,8 @@ Result<PasswordChecker::Outcome> PasswordChecker::check(std::string_view user, s
   // With the name: otherwise all users without a hash would wait for each other, which shows that they have none.
   const std::string digest =
       hmac_sha256(hmac_key_, fmt::format("{} {} {}{}{}", user.size(), hash.size(), user, hash, password));
-  std::unique_lock lock(mutex_);
-  hash_done_.wait(lock, [&] { return !in_flight_digests_.contains(digest); });
+  MutexLock lock(mutex_);
+  hash_done_.wait(lock, [&]() REQUIRES(mutex_) { return !in_flight_digests_.contains(digest); });
   TRYV(lockout_.check_not_locked(user, client_id));
   evict_expired();
   if (verified_digests_.contains(digest)) {

@@ -7,16 +7,15 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/identity/lockout.h"
 #include "server/identity/password.h"
@@ -43,16 +42,18 @@ class PasswordChecker {
     std::set<std::string>::iterator digest;
     SteadyTime expires_at;
   };
-  void evict_expired();
+  void evict_expired() REQUIRES(mutex_);
 
   Lockout& lockout_;
   const Clock& clock_;
   const VerifyFunction verify_;
   const std::string hmac_key_;
-  std::mutex mutex_;
-  std::condition_variable hash_done_;
-  std::set<std::string> verified_digests_, in_flight_digests_;  // digests; guarded by mutex_
-  std::deque<CacheEntry> expiry_queue_;                 // of verified_digests_, the oldest first; guarded by mutex_
+  Mutex mutex_;
+  CondVar hash_done_;
+  // Digests.
+  std::set<std::string> verified_digests_ GUARDED_BY(mutex_);
+  std::set<std::string> in_flight_digests_ GUARDED_BY(mutex_);
+  std::deque<CacheEntry> expiry_queue_ GUARDED_BY(mutex_);  // of verified_digests_, the oldest first
 };
 
 }  // namespace cc::identity

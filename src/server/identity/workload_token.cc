@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "model/release_source.h"
 #include "server/identity/ip_address.h"
@@ -148,7 +149,7 @@ WorkloadVerifier::WorkloadVerifier(std::vector<Issuer> issuers, std::vector<std:
 Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string_view client_ip, Timestamp now) {
   const std::string hash = sha256(token);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const Result<WorkloadPtr>* const known = token_cache_.find(hash);
     // A key that was withdrawn may have been published again.
     if (known != nullptr && !(*known && (**known)->signing_key->withdrawn)) return *known;
@@ -158,7 +159,7 @@ Result<WorkloadPtr> WorkloadVerifier::verify(std::string_view token, std::string
   TRY(const Signer signer, check_signature(token, get_string_member(*claims, "iss"), client_ip, now));
   // A refusal is kept, too: everybody can get a token that GitHub has signed.
   Result<WorkloadPtr> workload = parse_workload(*claims, issuers_[signer.issuer_index], signer.key, audiences_);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   token_cache_.put(hash, workload, workload ? workload_bytes(**workload) : token.size());
   return workload;
 }
@@ -171,17 +172,18 @@ Result<WorkloadVerifier::Signer> WorkloadVerifier::check_signature(std::string_v
 
   // Networks share the counters, but with other ones in each second.
   const std::int64_t second = std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count();
-  FailureCounter& failures = signature_failures_[hash128(fmt::format("{} {}", second, client_network(client_ip))).low % signature_failures_.size()];
+  const std::size_t slot = hash128(fmt::format("{} {}", second, client_network(client_ip))).low % kFailureCounters;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
+    FailureCounter& failures = signature_failures_[slot];
     if (failures.epoch_second != second) failures = {.epoch_second = second};
     if (failures.count >= kMaxSignatureFailuresPerSecond) return fail(errors::TooManyWrongSignatures{});
   }
   for (const Signer& signer : signers) {
     if (signer.key->key.verify_signature(token)) return signer;
   }
-  const std::lock_guard lock(mutex_);
-  ++failures.count;
+  const MutexLock lock(mutex_);
+  ++signature_failures_[slot].count;
   return workload_token_error(errors::IdTokenWrongSignature{});
 }
 
@@ -194,7 +196,7 @@ Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std
     return workload_token_error(errors::IdTokenOtherAlgorithm{.algorithm = escape_unprintable(algorithm, 20)});
 
   std::vector<Signer> signers;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   for (std::size_t i = 0; i < issuers_.size(); ++i) {
     if (issuers_[i].url != issuer_url) continue;
     for (const auto& entry : key_sets_[i].keys) {
@@ -210,7 +212,6 @@ Result<std::vector<WorkloadVerifier::Signer>> WorkloadVerifier::find_signers(std
   return workload_token_error(errors::WorkloadUnknownKey{});
 }
 
-// Requires: the lock.
 bool WorkloadVerifier::is_key_pending(std::size_t issuer_index, std::string_view key_id) {
   IssuerKeySet& key_set = key_sets_[issuer_index];
   if (key_set.unknown_key_ids.size() >= kMaxUnknownKeys) key_set.unknown_key_ids.clear();
@@ -220,12 +221,12 @@ bool WorkloadVerifier::is_key_pending(std::size_t issuer_index, std::string_view
 }
 
 void WorkloadVerifier::on_fetch_started(std::size_t issuer_index) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ++key_sets_[issuer_index].fetches_started;
 }
 
 bool WorkloadVerifier::set_keys(std::size_t issuer_index, const std::vector<PublicKey>& keys) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   IssuerKeySet& key_set = key_sets_[issuer_index];
   key_set.fetches_done = key_set.fetches_started;
   const std::size_t withdrawn = std::erase_if(key_set.keys, [&](const std::shared_ptr<IssuerKey>& known) {

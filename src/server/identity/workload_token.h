@@ -10,7 +10,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +17,7 @@
 
 #include "base/clock.h"
 #include "base/lru_cache.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/identity/public_key.h"
 
@@ -87,22 +87,23 @@ class WorkloadVerifier {
     std::size_t issuer_index;
     std::shared_ptr<const IssuerKey> key;
   };
+  static constexpr std::size_t kFailureCounters = 64;
   struct FailureCounter {
     std::int64_t epoch_second = 0;
     unsigned count = 0;
   };
 
   Result<std::vector<Signer>> find_signers(std::string_view issuer_url, const boost::json::object& header);
-  bool is_key_pending(std::size_t issuer_index, std::string_view key_id);
+  bool is_key_pending(std::size_t issuer_index, std::string_view key_id) REQUIRES(mutex_);
   Result<Signer> check_signature(std::string_view token, std::string_view issuer_url, std::string_view client_ip, Timestamp now);
 
   const std::vector<Issuer> issuers_;
   const std::vector<std::string> audiences_;
   const std::function<void(std::size_t)> request_key_refresh_;
-  std::mutex mutex_;                         // guards the following members; not held while a signature is verified
-  std::vector<IssuerKeySet> key_sets_;           // as issuers_
-  LruCache<Result<WorkloadPtr>> token_cache_;   // by the hash of the token
-  std::array<FailureCounter, 64> signature_failures_{};  // by the hash of the network
+  Mutex mutex_;                         // not held while a signature is verified
+  std::vector<IssuerKeySet> key_sets_ GUARDED_BY(mutex_);  // as issuers_
+  LruCache<Result<WorkloadPtr>> token_cache_ GUARDED_BY(mutex_);  // by the hash of the token
+  std::array<FailureCounter, kFailureCounters> signature_failures_ GUARDED_BY(mutex_){};  // by the hash of the network
 };
 
 }  // namespace cc::identity

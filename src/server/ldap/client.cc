@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/ldap/connection.h"
 #include "server/ldap/errors.h"
@@ -47,7 +48,7 @@ UserSearcher Client::make_searcher(Connection& connection) const {
 }
 
 Result<> Client::with_failover(const Deadline& deadline, const std::function<Result<>(const Server&)>& callback) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   const std::vector<Server> servers = ordered_servers_;
   lock.unlock();
   Result<> result;
@@ -75,7 +76,7 @@ Result<> Client::check_password(const Server& server, const UserEntry& user, std
   const std::string digest =
       hmac_sha256(hmac_key_, fmt::format("{}\n{}\n{}", user.account_id, user.password_version, password));
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto it = rejected_passwords_.find(digest);
     if (it != rejected_passwords_.end() && clock_.now() < it->second) return fail(errors::LdapPasswordWrongAgain{});
   }
@@ -83,7 +84,7 @@ Result<> Client::check_password(const Server& server, const UserEntry& user, std
   TRY(const auto connection, open_connection(server, deadline));
   Result<> bound = connection->bind(user.dn, password);
   if (bound || !bound.error().is<errors::LdapPasswordWrong>() || user.password_version.empty()) return bound;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const SteadyTime now = clock_.now();
   std::erase_if(rejected_passwords_, [&](const auto& entry) { return entry.second <= now; });
   if (rejected_passwords_.size() < kMaxRejectedPasswords) rejected_passwords_[digest] = now + kRejectedPasswordTtl;

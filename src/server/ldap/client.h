@@ -9,7 +9,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +16,7 @@
 
 #include "base/async/deadline.h"
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/ldap/options.h"
 #include "server/ldap/user_searcher.h"
@@ -73,9 +73,9 @@ class Client {
   const Options options_;
   const Clock& clock_;
   const std::string hmac_key_;  // of the digests in `rejected_passwords_`
-  std::mutex mutex_;
-  std::vector<Server> ordered_servers_;          // guarded by mutex_
-  std::map<std::string, SteadyTime> rejected_passwords_;  // digest of a wrong password → until when it is not sent; guarded by mutex_
+  Mutex mutex_;
+  std::vector<Server> ordered_servers_ GUARDED_BY(mutex_);
+  std::map<std::string, SteadyTime> rejected_passwords_ GUARDED_BY(mutex_);  // digest of a wrong password → until when it is not sent
 };
 
 }  // namespace cc::ldap

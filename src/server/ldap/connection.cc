@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdlib>
-#include <mutex>
 #include <utility>
 
 #include <ldap.h>
@@ -19,6 +18,7 @@
 #include <openssl/x509.h>
 
 #include "base/async/interruptible_sleep.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/ldap/errors.h"
 
@@ -69,8 +69,8 @@ Result<UniqueFd> connect_to_host(const Server& server, const Timeouts& timeouts)
 }
 
 // libldap sets itself up at its first use, partly without a lock.
-std::mutex& setup_mutex() {
-  static std::mutex mutex;
+Mutex& setup_mutex() {
+  static Mutex mutex;
   return mutex;
 }
 
@@ -176,7 +176,7 @@ Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, co
   } catch (const std::system_error& error) {
     return fail(errors::LdapNoAnswer{.server = url, .cause = error.what()});
   }
-  const std::lock_guard lock(setup_mutex());
+  const MutexLock lock(setup_mutex());
   const int result = ldap_init_fd(library_socket.get(), LDAP_PROTO_TCP, url.c_str(), &connection->handle_);
   if (result != LDAP_SUCCESS || connection->handle_ == nullptr)
     return fail(errors::LdapNoAnswer{.server = url, .cause = ldap_err2string(result)});
@@ -192,7 +192,7 @@ Result<std::unique_ptr<Connection>> Connection::connect(const Server& server, co
 // Each option is set, so that neither ldap.conf nor a variable such as LDAPTLS_REQCERT weakens the check.
 Result<> Connection::start_tls(const Options& options, bool verify_certificate) {
   {
-    const std::lock_guard lock(setup_mutex());
+    const MutexLock lock(setup_mutex());
     const std::string ca_file = resolve_ca_file(options);
     const int require = verify_certificate ? LDAP_OPT_X_TLS_DEMAND : LDAP_OPT_X_TLS_NEVER;
     const int min_version = LDAP_OPT_X_TLS_PROTOCOL_TLS1_2, is_server = 0;

@@ -8,6 +8,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "net/curl/client.h"
 #include "server/node/errors.h"
@@ -99,7 +100,7 @@ void IssuerKeyRefresher::stop() {
 }
 
 void IssuerKeyRefresher::request_refresh(std::size_t issuer_index) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (refresh_requested_[issuer_index]) return;
   refresh_requested_[issuer_index] = true;
   refresh_cv_.notify_all();
@@ -117,9 +118,9 @@ void IssuerKeyRefresher::run_refresh_loop(std::size_t issuer_index, const std::s
     if (result && failing) kLog.info("got the keys of an issuer of workloads again", {{"issuer", name}});
     failing = !result;
     if (failing || was_requested) interruptible_sleep(kMinFetchInterval, stop);
-    std::unique_lock lock(mutex_);
+    MutexLock lock(mutex_);
     was_requested =
-        failing || refresh_cv_.wait_for(lock, stop, kKeyRefreshInterval, [&]() -> bool { return refresh_requested_[issuer_index]; });
+        failing || refresh_cv_.wait_for(lock, stop, kKeyRefreshInterval, [&]() REQUIRES(mutex_) -> bool { return refresh_requested_[issuer_index]; });
     refresh_requested_[issuer_index] = false;
   }
 }

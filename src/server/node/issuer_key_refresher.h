@@ -4,16 +4,15 @@
 // The last keys stay in use while an issuer does not respond. They are also kept in a folder, for the next start.
 #pragma once
 
-#include <condition_variable>
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <stop_token>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/system/file.h"
 #include "server/identity/workload_token.h"
@@ -41,9 +40,9 @@ class IssuerKeyRefresher {
   const std::vector<IssuerSettings> issuers_;
   const Path cache_dir_;
   std::function<void()> on_key_removed_;
-  std::mutex mutex_;
-  std::condition_variable_any refresh_cv_;
-  std::vector<bool> refresh_requested_;  // as issuers_: a token has named an unknown key; guarded by mutex_
+  Mutex mutex_;
+  StoppableCondVar refresh_cv_;
+  std::vector<bool> refresh_requested_ GUARDED_BY(mutex_);  // as issuers_: a token has named an unknown key
   identity::WorkloadVerifier verifier_;
   std::vector<std::jthread> threads_;  // last, because they use the other members
 };

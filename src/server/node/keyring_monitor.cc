@@ -6,6 +6,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "server/node/errors.h"
 #include "server/node/log_future.h"
 #include "server/node/logger.h"
@@ -40,7 +41,7 @@ Result<> KeyringMonitor::check_voter_has_keys() const {
 
 bool KeyringMonitor::has_retired_keys() const {
   const encryption::KeyringPtr keyring = state_machine_.keyring();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return keyring && keyring->has_retired_keys() && to_hex(keyring->key_id(0)) != oldest_key_id_;
 }
 
@@ -68,7 +69,7 @@ Result<> KeyringMonitor::purge_retired_keys(const std::stop_token& stop) {
   }
   TRYV(write_file(data_dir_ / kOldestKeyFile, key));
   kLog.info("removed the retired keys from the log and the snapshots of this node");
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   oldest_key_id_ = key;
   return {};
 }

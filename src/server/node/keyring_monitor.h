@@ -2,11 +2,11 @@
 // retired keys from its files.
 #pragma once
 
-#include <mutex>
 #include <stop_token>
 #include <string>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/system/file.h"
 #include "server/node/state_machine.h"
@@ -34,8 +34,8 @@ class KeyringMonitor {
   const StateMachine& state_machine_;
   consensus::Log& log_;
   const Clock& clock_;
-  mutable std::mutex mutex_;
-  std::string oldest_key_id_;  // the files have no older key than this one: its id in hex. Guarded by mutex_
+  mutable Mutex mutex_;
+  std::string oldest_key_id_ GUARDED_BY(mutex_);  // the files have no older key than this one: its id in hex
 };
 
 }  // namespace cc::node

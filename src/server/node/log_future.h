@@ -2,15 +2,14 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <utility>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/node/errors.h"
 #include "server/service/errors.h"
@@ -29,32 +28,32 @@ class LogFuture {
   auto callback() {  // the callback to pass to the log
     return [shared = shared_](Result<T> result) {
       {
-        const std::lock_guard lock(shared->mutex);
+        const MutexLock lock(shared->mutex);
         shared->result = std::move(result);
       }
       shared->ready.notify_all();
     };
   }
   Result<T> get(const std::stop_token& stop) {
-    std::unique_lock lock(shared_->mutex);
-    if (!shared_->ready.wait(lock, stop, [&] { return shared_->result.has_value(); }))
+    MutexLock lock(shared_->mutex);
+    if (!shared_->ready.wait(lock, stop, [&]() REQUIRES(shared_->mutex) { return shared_->result.has_value(); }))
       return fail(errors::NodeNoLongerLeads{});
     return *std::move(shared_->result);
   }
   // For a thread that has other work: a log thread that hangs does not report the end of `timeout`.
   Result<T> get(const std::stop_token& stop, std::chrono::milliseconds timeout) {
     constexpr std::chrono::seconds kGrace{1};  // the error of the log has the reason
-    std::unique_lock lock(shared_->mutex);
-    if (shared_->ready.wait_for(lock, stop, timeout + kGrace, [&] { return shared_->result.has_value(); }))
+    MutexLock lock(shared_->mutex);
+    if (shared_->ready.wait_for(lock, stop, timeout + kGrace, [&]() REQUIRES(shared_->mutex) { return shared_->result.has_value(); }))
       return *std::move(shared_->result);
     return fail(stop.stop_requested() ? Error(errors::NodeNoLongerLeads{}) : Error(errors::LogNotAnsweredInTime{}));
   }
 
  private:
   struct SharedState {
-    std::mutex mutex;
-    std::condition_variable_any ready;
-    std::optional<Result<T>> result;
+    Mutex mutex;
+    StoppableCondVar ready;
+    std::optional<Result<T>> result GUARDED_BY(mutex);
   };
   std::shared_ptr<SharedState> shared_ = std::make_shared<SharedState>();
 };

@@ -8,6 +8,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/log.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/backup/cron.h"
 #include "server/backup/scratch_directory.h"
@@ -116,7 +117,7 @@ Result<MaintenanceResult> run_maintenance(const Settings& settings, Timestamp no
 }
 
 MaintenanceScheduler::Status MaintenanceScheduler::status() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return status_;
 }
 
@@ -149,7 +150,7 @@ void MaintenanceScheduler::run(const std::stop_token& stop) {
                             {{"reason", result.error()}});
     }
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       ++(result ? status_.success_count : status_.failure_count);
       if (result) status_.last_success_at = now;
     }

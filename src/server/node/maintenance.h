@@ -4,12 +4,12 @@
 
 #include <cstdint>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/system/file.h"
 #include "server/node/settings/settings.h"
@@ -55,8 +55,8 @@ class MaintenanceScheduler {
   const Settings& settings_;
   const Clock& clock_;
   const std::function<void()> compact_log_;
-  mutable std::mutex mutex_;
-  Status status_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  Status status_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::node

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <future>
 #include <latch>
-#include <mutex>
 #include <ranges>
 #include <span>
 #include <utility>
@@ -15,6 +14,7 @@
 
 #include "base/async/interruptible_sleep.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/system/host_port.h"
 #include "base/system/thread_priority.h"
 #include "base/text/text.h"
@@ -159,7 +159,7 @@ struct Node::Impl {
         .clock = clock, .cluster = *raft_cluster, .instances = &instances, .metrics = &recent_metrics, .key_usage = &key_usage};
   }
   std::string cluster_id() {
-    const std::lock_guard lock(cluster_mutex);
+    const MutexLock lock(cluster_mutex);
     return current_cluster_id;
   }
 
@@ -212,8 +212,8 @@ struct Node::Impl {
   std::optional<MaintenanceScheduler> maintenance;       // nothing if scheduled maintenance is disabled
   std::unique_ptr<AlertSender> alert_sender;           // null without alert rules
   std::uint16_t port = 0, metrics_port = 0, nacos_port = 0;
-  std::mutex cluster_mutex;
-  std::string current_cluster_id;             // its id, after the I/O threads have received it; guarded by cluster_mutex
+  Mutex cluster_mutex;
+  std::string current_cluster_id GUARDED_BY(cluster_mutex);  // its id, after the I/O threads have received it
   bool has_served_before = false;  // it had a state or a log at its start
   bool stopped = false;
   std::jthread maintenance_thread;              // ends before the objects that it uses
@@ -481,7 +481,7 @@ void Node::Impl::broadcast(const StateUpdatePtr& message, std::move_only_functio
     std::atomic<bool> is_posted{false};
   };
   if (!message->cluster_id.empty() && cluster_id().empty()) {
-    const std::lock_guard lock(cluster_mutex);
+    const MutexLock lock(cluster_mutex);
     current_cluster_id = message->cluster_id;
     on_done = [this, revision = message->revision, on_done = std::move(on_done)]() mutable {
       if (on_done) on_done();

@@ -8,7 +8,6 @@
 #include <csignal>
 #include <cstdio>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -22,6 +21,7 @@
 #include <google/protobuf/stubs/logging.h>
 #include <sched.h>
 
+#include "base/mutex.h"
 #include "base/system/host_port.h"
 #include "server/node/backup/bootstrap_restore.h"
 #include "server/node/state_quarantine.h"
@@ -181,8 +181,8 @@ class NodeRunner {
   TlsFileWatcher tls_files_{{settings_.server.tls_certificate_file, settings_.server.tls_key_file,
                            settings_.server.tls_client_ca_file, settings_.raft.tls_certificate_file,
                            settings_.raft.tls_key_file, settings_.raft.tls_ca_file}};
-  std::mutex corruption_mutex_;
-  std::optional<std::string> corruption_reason_;  // the first reason; guarded by corruption_mutex_
+  Mutex corruption_mutex_;
+  std::optional<std::string> corruption_reason_ GUARDED_BY(corruption_mutex_);  // the first reason
   std::string reported_problem_;                // to systemd
   unsigned generation_ = 0;
   std::unique_ptr<Node> node_;
@@ -231,7 +231,7 @@ Result<> NodeRunner::start(DataDirectory data_dir, bool fetch_state) {
                               },
                           .on_corrupt_state =
                               [this](const std::string& reason) {
-                                const std::lock_guard lock(corruption_mutex_);
+                                const MutexLock lock(corruption_mutex_);
                                 if (!corruption_reason_) corruption_reason_ = reason;
                                 io_.stop();
                               },
@@ -273,7 +273,7 @@ Result<> NodeRunner::start_after_restore() {
 }
 
 std::optional<std::string> NodeRunner::take_corruption_reason() {
-  const std::lock_guard lock(corruption_mutex_);
+  const MutexLock lock(corruption_mutex_);
   return std::exchange(corruption_reason_, std::nullopt);
 }
 

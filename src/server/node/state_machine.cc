@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
 #include "base/system/resources.h"
 #include "server/service/access/user_directory_builder.h"
 #include "server/service/secrets/content_encryption.h"
@@ -111,7 +112,7 @@ Result<> StateMachine::read_keyring() {
   if (!keyring && keyring.error().code == Code::invalid_argument && !encryption_keys_.empty())
     keyring = encryption::Keyring::unwrap_for_observer(wrapped, encryption_keys_.front());
   if (!keyring) return fail(std::move(keyring).error());
-  const std::lock_guard lock(keyring_mutex_);
+  const MutexLock lock(keyring_mutex_);
   keyring_ = std::make_shared<const encryption::Keyring>(*std::move(keyring));
   return {};
 }
@@ -127,7 +128,7 @@ Result<bool> StateMachine::update_keyring(const state::ChangeSet& changes) {
 }
 
 encryption::KeyringPtr StateMachine::keyring() const {
-  const std::lock_guard lock(keyring_mutex_);
+  const MutexLock lock(keyring_mutex_);
   return keyring_;
 }
 
@@ -218,7 +219,7 @@ Result<StateUpdatePtr> StateMachine::build_update(state::ChangeSet& changes, boo
 
 void StateMachine::update_node_stats(const state::ChangeSet& changes) {
   if (changes.events.empty() && changes.deleted_environments.empty()) return;
-  const std::lock_guard lock(node_stats_.mutex);
+  const MutexLock lock(node_stats_.mutex);
   for (const ConfigEvent& event : changes.events) {
     if (event.release->revision != event.revision) continue;  // only its gray releases have changed
     auto& counts = event.release->deleted ? node_stats_.deletes_by_environment : node_stats_.publishes_by_environment;

@@ -6,12 +6,12 @@
 
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/async/event_notifier.h"
+#include "base/mutex.h"
 #include "model/config_event.h"
 #include "server/identity/user_directory.h"
 #include "server/node/monitoring/node_stats.h"
@@ -110,7 +110,7 @@ class StateMachine final : public consensus::StateMachine {
   EventNotifier& commit_notifier_;
   identity::AuthPolicy auth_policy_;
   std::vector<std::string> encryption_keys_;
-  mutable std::mutex keyring_mutex_;
+  mutable Mutex keyring_mutex_;
   encryption::KeyringPtr keyring_;  // null if there is none. Other threads than the log thread need keyring_mutex_
   BroadcastFunction broadcast_;          // empty until start_serving()
   std::shared_ptr<const state::SchemaSet> schemas_;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/mutex.h"
 #include "server/node/state_machine_fixture.h"
 
 namespace cc::node {
@@ -88,7 +89,7 @@ TEST_F(StateMachineTest, CountsAChangeBeforeReportingIt) {
   std::uint64_t counted = 0;
   EXPECT_TRUE(state_machine_.start_serving([&](const StateUpdatePtr& message, std::move_only_function<void()>) {
     if (message->releases.empty()) return;
-    const std::lock_guard lock(node_stats_.mutex);
+    const MutexLock lock(node_stats_.mutex);
     counted = node_stats_.publishes_by_environment["dev"];
   }));
   deliver(commands_.publish("dev/shop/default/a", "x", "text"));

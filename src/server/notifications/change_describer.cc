@@ -5,6 +5,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "documents/formats/format.h"
 #include "model/audit_action.h"
@@ -150,7 +151,7 @@ Result<> ChangeDescriber::describe(ChangeEvent& change, const Subscription& subs
   }
   if (!subscription.application.empty() && record.action.starts_with("change_request."))
     restrict_to_application(record, subscription.application);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (record.action == AuditAction::change_request_open || record.action == AuditAction::change_request_update) {
     TRYV(describe_change_request(change, subscription.application, deadline));
   } else if (record.action == AuditAction::config_delete || creates_release(record)) {

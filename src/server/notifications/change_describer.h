@@ -4,13 +4,13 @@
 #include <cstddef>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "base/async/deadline.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "documents/diff/key_diff.h"
 #include "model/types.h"
@@ -67,19 +67,18 @@ class ChangeDescriber {
   Result<> describe(ChangeEvent& change, const Subscription& subscription, const Deadline& deadline) const;
 
  private:
-  // These require: mutex_ is held
-  Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const;
+  Result<> describe_release(ChangeEvent& change, const Deadline& deadline) const REQUIRES(mutex_);
   // `application`: only its configs; "": all.
-  Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const;
-  Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config, const Deadline& deadline) const;
+  Result<> describe_change_request(ChangeEvent& change, const std::string& application, const Deadline& deadline) const REQUIRES(mutex_);
+  Result<ProposedChange> describe_proposal(const ChangeRequest& request, const ProposedConfig& config, const Deadline& deadline) const REQUIRES(mutex_);
   Result<ChangedKeyList> compare_cached(Revision revision, const std::string& address,
-                                   const std::function<Result<ChangedKeyList>()>& compare) const;
+                                   const std::function<Result<ChangedKeyList>()>& compare) const REQUIRES(mutex_);
 
   const state::NotificationFeed& feed_;
   const std::function<Result<encryption::KeyringPtr>()> get_keyring_;
-  mutable std::mutex mutex_;
-  // The latest comparisons, by revision and key of the config. Guarded by mutex_.
-  mutable std::map<std::pair<Revision, std::string>, ChangedKeyList> comparison_cache_;
+  mutable Mutex mutex_;
+  // The latest comparisons, by revision and key of the config.
+  mutable std::map<std::pair<Revision, std::string>, ChangedKeyList> comparison_cache_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::notifications

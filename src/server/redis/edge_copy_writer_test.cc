@@ -1,8 +1,6 @@
 #include "server/redis/edge_copy_writer.h"
 
-#include <condition_variable>
 #include <list>
-#include <mutex>
 
 #include "base/async/wait_fixture.h"
 #include "base/error_matchers.h"

@@ -9,13 +9,13 @@
 #include <cstring>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <utility>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
+#include "base/mutex.h"
 #include "server/redis/errors.h"
 #include "server/redis/logger.h"
 
@@ -67,11 +67,11 @@ Result<ClientContext> current_or_last_context(const TlsOptions& tls) {
     ClientContext context;
     bool warned = false;
   };
-  static std::mutex mutex;
+  static Mutex mutex;
   // Never destroyed, because OpenSSL can be shut down earlier.
-  static auto* const by_files = new std::map<std::array<std::string, 3>, CachedContext>();
+  static auto* const by_files GUARDED_BY(mutex) = new std::map<std::array<std::string, 3>, CachedContext>();
   auto current = load_client_context(tls);
-  const std::lock_guard lock(mutex);
+  const MutexLock lock(mutex);
   CachedContext& last = (*by_files)[{tls.ca_file, tls.certificate_file, tls.key_file}];
   if (current) last = {.context = *current};
   if (current || !last.context) return current;

@@ -3,12 +3,12 @@
 #include <pthread.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "base/async/backoff.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/redis/logger.h"
 
@@ -30,9 +30,9 @@ std::int64_t to_epoch_ms(Timestamp time) {
 }
 
 void pause(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any().wait_for(lock, stop, kCounterSyncInterval, [] { return false; });
+  Mutex mutex;  // only for the wait
+  MutexLock lock(mutex);
+  StoppableCondVar().wait_for(lock, stop, kCounterSyncInterval, [] { return false; });
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ SharedCounters::~SharedCounters() = default;
 
 void SharedCounters::increment(const std::string& name, std::uint64_t amount, milliseconds ttl, bool fixed_window,
                            std::function<void(std::uint64_t)> on_total) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pending_updates_.size() >= kMaxPending) return;
   pending_updates_.push_back(
       {.name = name, .amount = amount, .ttl = ttl, .fixed_window = fixed_window, .on_total = std::move(on_total)});
@@ -61,7 +61,7 @@ void SharedCounters::reset(const std::string& name) {
 }
 
 void SharedCounters::broadcast(Notice notice) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (pending_notices_.size() < kMaxPending) pending_notices_.push_back(std::move(notice));
 }
 
@@ -90,7 +90,7 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
   std::vector<CounterUpdate> updates;
   std::vector<Notice> notices;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     updates.swap(pending_updates_);
     notices = pending_notices_;
   }
@@ -109,7 +109,7 @@ Result<> SharedCounters::sync(const std::stop_token& stop) {
     if (reply.kind == Reply::Kind::error) return fail(Code::unavailable, escape_unprintable(reply.text, 300));
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     pending_notices_.erase(pending_notices_.begin(), pending_notices_.begin() + static_cast<std::ptrdiff_t>(notices.size()));
   }
   for (std::size_t i = 0; i < updates.size(); ++i) {

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <stop_token>
@@ -16,6 +15,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "server/redis/key_builder.h"
 #include "server/redis/primary.h"
 
@@ -72,9 +72,9 @@ class SharedCounters {
   Callbacks callbacks_;
   const Clock& clock_;
 
-  std::mutex mutex_;
-  std::vector<CounterUpdate> pending_updates_;  // guarded by mutex_
-  std::vector<Notice> pending_notices_;  // guarded by mutex_
+  Mutex mutex_;
+  std::vector<CounterUpdate> pending_updates_ GUARDED_BY(mutex_);
+  std::vector<Notice> pending_notices_ GUARDED_BY(mutex_);
 
   // Used only by the thread.
   std::optional<Connection> redis_;

@@ -1,8 +1,8 @@
 #include "server/redis/shared_counters.h"
 
-#include <condition_variable>
 #include <set>
 
+#include "base/mutex.h"
 #include "server/redis/redis_fixture.h"
 
 namespace cc::redis {
@@ -20,18 +20,18 @@ class SharedCountersTest : public testing::Test {
                    {.on_before_sync = {},
                     .on_notice =
                         [this, &test](const Notice& notice) {
-                          const std::lock_guard lock(test.mutex);
+                          const MutexLock lock(test.mutex);
                           received.push_back(notice.subject);
                           test.changed.notify_all();
                         }},
                    test.clock) {}
-    std::vector<std::string> received;  // guarded by the test's mutex
+    std::vector<std::string> received;  // guarded by the test's mutex, which GUARDED_BY cannot name here
     SharedCounters counters;
   };
 
   void count(Node& node, std::uint64_t times = 1) {
     node.counters.increment("logins", times, 1h, true, [this](std::uint64_t is) {
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       total = is;
       changed.notify_all();
     });
@@ -41,27 +41,27 @@ class SharedCountersTest : public testing::Test {
   }
   template <class True>
   void wait_until(True true_now) {
-    std::unique_lock lock(mutex);
+    MutexLock lock(mutex);
     ASSERT_TRUE(changed.wait_for(lock, 60s, true_now));
   }
 
   SystemClock clock;
   const Timestamp deadline = clock.wall_time() + 1h;
   TestRedisServer server;
-  std::mutex mutex;
-  std::condition_variable changed;
-  std::uint64_t total = 0;  // guarded by mutex
+  Mutex mutex;
+  CondVar changed;
+  std::uint64_t total GUARDED_BY(mutex) = 0;
   Node one{*this}, two{*this};
 };
 
 TEST_F(SharedCountersTest, AddUpTheCountsOfAllNodes) {
   count(one, 3);
-  wait_until([&] { return total == 3; });
+  wait_until([&]() REQUIRES(mutex) { return total == 3; });
   count(two, 4);
-  wait_until([&] { return total == 7; });
+  wait_until([&]() REQUIRES(mutex) { return total == 7; });
   two.counters.reset("logins");
   count(two);
-  wait_until([&] { return total == 1; });
+  wait_until([&]() REQUIRES(mutex) { return total == 1; });
 }
 
 TEST_F(SharedCountersTest, DeliverEachNoticeOnce) {

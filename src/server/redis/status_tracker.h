@@ -3,9 +3,9 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <string>
 
+#include "base/mutex.h"
 #include "model/projection_status.h"
 
 namespace cc::redis {
@@ -13,7 +13,7 @@ namespace cc::redis {
 class StatusTracker {
  public:
   ProjectionStatus snapshot() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ProjectionStatus status = status_;
     status.error = !write_error_.empty() ? write_error_ : read_error_;
     return status;
@@ -21,27 +21,33 @@ class StatusTracker {
 
   // Does not set `error`: see below.
   void update(const std::function<void(ProjectionStatus&)>& mutator) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     mutator(status_);
   }
   // "" for no error. Returns whether the message has changed, so that each message is logged once.
-  bool set_write_error(std::string error) { return replace_error(write_error_, std::move(error)); }
-  bool set_read_error(std::string error) { return replace_error(read_error_, std::move(error)); }
+  bool set_write_error(std::string error) {
+    const MutexLock lock(mutex_);
+    return replace_error(write_error_, std::move(error));
+  }
+  bool set_read_error(std::string error) {
+    const MutexLock lock(mutex_);
+    return replace_error(read_error_, std::move(error));
+  }
 
   // Called after a write that is complete up to this revision. Results of a check that began before it are ignored.
   void record_write(Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++write_count_;
     status_.revision = revision;
     status_.lag_revisions = lag_revisions;
     status_.lag = lag;
   }
   std::uint64_t write_count() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return write_count_;
   }
   void record_poll(std::uint64_t write_count_at_start, Revision revision, std::uint64_t lag_revisions, std::chrono::milliseconds lag) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (write_count_ != write_count_at_start) return;
     status_.revision = revision;
     status_.lag_revisions = lag_revisions;
@@ -49,17 +55,17 @@ class StatusTracker {
   }
 
  private:
-  bool replace_error(std::string& error, std::string new_error) {
-    const std::lock_guard lock(mutex_);
+  static bool replace_error(std::string& error, std::string new_error) {
     if (error == new_error) return false;
     error = std::move(new_error);
     return true;
   }
 
-  mutable std::mutex mutex_;
-  ProjectionStatus status_;               // guarded by mutex_
-  std::string write_error_, read_error_;  // guarded by mutex_
-  std::uint64_t write_count_ = 0;              // guarded by mutex_
+  mutable Mutex mutex_;
+  ProjectionStatus status_ GUARDED_BY(mutex_);
+  std::string write_error_ GUARDED_BY(mutex_);
+  std::string read_error_ GUARDED_BY(mutex_);
+  std::uint64_t write_count_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace cc::redis

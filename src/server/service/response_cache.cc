@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <list>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -13,6 +12,7 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/deferred.hpp>
 
+#include "base/mutex.h"
 #include "base/system/resources.h"
 #include "server/service/context.h"
 #include "server/service/response_queue.h"
@@ -110,12 +110,12 @@ class ResponseCache::Impl {
   explicit Impl(std::size_t max_bytes) : max_bytes_(max_bytes) {}
 
   ResponseEntryPtr find(const ResponseCacheKey& key) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return find_locked(key);
   }
 
   LookupResult find_or_join(const ResponseCacheKey& key, asio::io_context& io, bool can_claim) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (ResponseEntryPtr entry = find_locked(key)) return {.entry = std::move(entry)};
     const auto pending = in_progress_.find(&key);
     if (pending == in_progress_.end()) {
@@ -129,7 +129,7 @@ class ResponseCache::Impl {
   }
 
   ThreadCache& add_thread_cache() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return thread_caches_.emplace_back();
   }
 
@@ -137,7 +137,7 @@ class ResponseCache::Impl {
   bool is_overcommitted() const { return live_bytes_->load(std::memory_order_relaxed) > 2 * max_bytes_; }
 
   Stats stats() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Stats totals{.misses = misses_, .evictions = evictions_, .used_bytes = bytes_, .max_bytes = max_bytes_};
     for (const ThreadCache& thread_cache : thread_caches_)
       totals.hits += thread_cache.hits.load(std::memory_order_relaxed);
@@ -162,7 +162,7 @@ class ResponseCache::Impl {
   };
   using WaitingThreads = std::map<asio::io_context*, std::weak_ptr<ResponseWaiters>>;
 
-  ResponseEntryPtr find_locked(const ResponseCacheKey& key) const {
+  ResponseEntryPtr find_locked(const ResponseCacheKey& key) const REQUIRES(mutex_) {
     const auto it = index_.find(key.name());
     return it != index_.end() && (*it->second.entry)->key == key ? *it->second.entry : nullptr;
   }
@@ -171,7 +171,7 @@ class ResponseCache::Impl {
     std::list<ResponseEntryPtr> removed;  // freed without the lock
     WaitingThreads threads;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       threads = std::move(in_progress_.extract(&key).mapped());
       if (result) {
         ++misses_;
@@ -188,7 +188,7 @@ class ResponseCache::Impl {
     }
   }
 
-  void insert(std::string_view owner, const ResponseEntryPtr& entry, std::list<ResponseEntryPtr>& removed) {
+  void insert(std::string_view owner, const ResponseEntryPtr& entry, std::list<ResponseEntryPtr>& removed) REQUIRES(mutex_) {
     if (const auto older = index_.find(entry->key.name()); older != index_.end()) remove(older, removed);
     if (entry->bytes > max_entry_bytes()) return;
     while (bytes_ + entry->bytes > max_bytes_)
@@ -200,7 +200,7 @@ class ResponseCache::Impl {
   }
 
   // The CLOCK algorithm within the largest share.
-  void evict(std::list<ResponseEntryPtr>& removed) {
+  void evict(std::list<ResponseEntryPtr>& removed) REQUIRES(mutex_) {
     constexpr int kMaxSkipped = 1024;  // limits the time with the lock
     std::list<ResponseEntryPtr>& entries = shares_.find(by_size_.rbegin()->second)->second.entries;
     for (int skipped = 0; skipped < kMaxSkipped && entries.front()->used.exchange(false); ++skipped)
@@ -209,14 +209,14 @@ class ResponseCache::Impl {
     ++evictions_;
   }
 
-  void remove(Index::iterator it, std::list<ResponseEntryPtr>& removed) {
+  void remove(Index::iterator it, std::list<ResponseEntryPtr>& removed) REQUIRES(mutex_) {
     const auto [share, entry] = it->second;
     index_.erase(it);
     removed.splice(removed.end(), share->second.entries, entry);
     resize(share, share->second.bytes - removed.back()->bytes);
   }
 
-  void resize(Shares::iterator share, std::size_t bytes) {
+  void resize(Shares::iterator share, std::size_t bytes) REQUIRES(mutex_) {
     by_size_.erase({share->second.bytes, share->first});
     bytes_ = bytes_ - std::exchange(share->second.bytes, bytes) + bytes;
     if (bytes == 0) {
@@ -228,14 +228,15 @@ class ResponseCache::Impl {
 
   const std::size_t max_bytes_;
   const Entry::ByteCounter live_bytes_ = std::make_shared<std::atomic<std::size_t>>(0);
-  mutable std::mutex mutex_;  // guards the following
-  Shares shares_;
-  std::set<std::pair<std::size_t, std::string_view>> by_size_;  // of shares_
-  Index index_;
-  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_;  // the keys are those of the claims
-  std::list<ThreadCache> thread_caches_;
-  std::size_t bytes_ = 0;
-  std::uint64_t misses_ = 0, evictions_ = 0;
+  mutable Mutex mutex_;
+  Shares shares_ GUARDED_BY(mutex_);
+  std::set<std::pair<std::size_t, std::string_view>> by_size_ GUARDED_BY(mutex_);  // of shares_
+  Index index_ GUARDED_BY(mutex_);
+  std::map<const ResponseCacheKey*, WaitingThreads, KeyOrder> in_progress_ GUARDED_BY(mutex_);  // the keys are those of the claims
+  std::list<ThreadCache> thread_caches_ GUARDED_BY(mutex_);
+  std::size_t bytes_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t misses_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t evictions_ GUARDED_BY(mutex_) = 0;
 };
 
 std::size_t ResponseCache::default_max_bytes() {

@@ -10,6 +10,7 @@
 #include "base/crypto/crypto.h"
 #include "base/crypto/signature.h"
 #include "base/log.h"
+#include "base/mutex.h"
 #include "server/identity/token.h"
 #include "server/service/access/user_directory_builder.h"
 #include "server/service/propose.h"
@@ -49,15 +50,16 @@ Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
   if (changes.mappings_changed) {
     TRY(mappings, state_.read_mappings());
   }
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!on_changes_) {
     if (on_done) on_done();
     return {};
   }
-  std::move_only_function<void()> message = [this, changes = std::move(changes), identity = std::move(identity),
+  // The callback is set only once, so the message calls it without the lock.
+  std::move_only_function<void()> message = [on_changes = &on_changes_, changes = std::move(changes), identity = std::move(identity),
                                              schemas = std::move(schemas), mappings = std::move(mappings),
                                              on_done = std::move(on_done)]() mutable {
-    on_changes_(std::move(changes), std::move(identity), std::move(schemas), std::move(mappings));
+    (*on_changes)(std::move(changes), std::move(identity), std::move(schemas), std::move(mappings));
     if (on_done) on_done();
   };
   if (paused_) {
@@ -69,7 +71,7 @@ Result<> TestStateMachine::deliver(std::move_only_function<void()> on_done) {
 }
 
 void TestStateMachine::resume() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   paused_ = false;
   for (auto& item : pending_batches_)
     asio::post(io_, std::move(item));

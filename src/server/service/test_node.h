@@ -7,7 +7,6 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -17,6 +16,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <gtest/gtest.h>
 
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "server/identity/password_checker.h"
 #include "server/service/access/login_queue.h"
@@ -36,17 +36,17 @@ class TestStateMachine final : public consensus::StateMachine {
   TestStateMachine(state::State& state, asio::io_context& io) : state_(state), io_(io) {}
 
   void set_change_callback(ChangeCallback on_changes) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     on_changes_ = std::move(on_changes);
   }
   // While held, delivered commits are neither applied nor answered.
   void pause() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     paused_ = true;
   }
   // Whether this many batches are held.
   bool has_pending_batches(std::size_t min_count = 1) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return pending_batches_.size() >= min_count;
   }
   void resume();
@@ -65,10 +65,10 @@ class TestStateMachine final : public consensus::StateMachine {
  private:
   state::State& state_;
   asio::io_context& io_;
-  std::mutex mutex_;
-  ChangeCallback on_changes_;                                  // guarded by mutex_; set once
-  bool paused_ = false;                                     // guarded by mutex_
-  std::vector<std::move_only_function<void()>> pending_batches_;  // guarded by mutex_
+  Mutex mutex_;
+  ChangeCallback on_changes_ GUARDED_BY(mutex_);  // set once
+  bool paused_ GUARDED_BY(mutex_) = false;
+  std::vector<std::move_only_function<void()>> pending_batches_ GUARDED_BY(mutex_);
 };
 
 // The Raft group of the node: a single node by default. Only for the I/O thread.

@@ -11,6 +11,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/system/system_error.hpp>
 
+#include "base/mutex.h"
 #include "base/system/resources.h"
 #include "base/system/thread_priority.h"
 
@@ -106,7 +107,7 @@ Task<> WorkerPools::run(WorkKind kind, identity::Owner owner, std::function<void
 
 void WorkerPools::admit(const JobPtr& job) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     OwnerQueue& queue = queues_[job->key];
     if (queue.running_count == max_threads_per_owner(job->key.first)) {
       job->was_queued = true;
@@ -134,7 +135,7 @@ void WorkerPools::start(JobPtr job) {
 
 // Returns what resumes the request; null for all but the first call.
 std::move_only_function<void()> WorkerPools::take_continuation(Job& job) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (const auto position = std::exchange(job.position, std::nullopt)) queues_.at(job.key).waiting_jobs.erase(*position);
   return std::exchange(job.resume, nullptr);
 }
@@ -142,7 +143,7 @@ std::move_only_function<void()> WorkerPools::take_continuation(Job& job) {
 void WorkerPools::start_next(const QueueKey& key) {
   JobPtr next;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     OwnerQueue& queue = queues_.at(key);
     if (queue.waiting_jobs.empty()) {
       if (--queue.running_count == 0) queues_.erase(key);

@@ -11,13 +11,13 @@
 #include <list>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <stop_token>
 #include <utility>
 
 #include <boost/asio/thread_pool.hpp>
 
 #include "base/async/task.h"
+#include "base/mutex.h"
 #include "server/identity/owner.h"
 
 namespace cc::service {
@@ -73,8 +73,8 @@ class WorkerPools {
   void start_next(const QueueKey& key);
   std::move_only_function<void()> take_continuation(Job& job);
 
-  std::mutex mutex_;
-  std::map<QueueKey, OwnerQueue> queues_;  // guarded by mutex_; only owners with tasks
+  Mutex mutex_;
+  std::map<QueueKey, OwnerQueue> queues_ GUARDED_BY(mutex_);  // only owners with tasks
   // Last, because their threads use the other members.
   std::array<std::unique_ptr<boost::asio::thread_pool>, kWorkKindCount> pools_;
 };

@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <utility>
 #include <vector>
 
 #include "base/error_matchers.h"
+#include "base/mutex.h"
 #include "store/consensus/cluster_fixture.h"
 
 namespace cc::consensus {
@@ -61,7 +61,7 @@ class LateIoThreadsTest : public ClusterTest {
       node.state_machine = std::make_unique<FakeStateMachine>(temp_dir.path() / fmt::format("{}.state", id));
       node.state_machine->on_delivered = [this, id](std::move_only_function<void()> callback) {
         if (late != id) return callback();
-        const std::lock_guard lock(mutex);
+        const MutexLock lock(mutex);
         waiting.push_back(std::move(callback));
       };
       node.log = open_log(node.options, *node.state_machine);
@@ -70,8 +70,8 @@ class LateIoThreadsTest : public ClusterTest {
   }
 
   std::atomic<NodeNumber> late = 0;  // the node whose I/O threads wait
-  std::mutex mutex;
-  std::vector<std::move_only_function<void()>> waiting;  // guarded by mutex
+  Mutex mutex;
+  std::vector<std::move_only_function<void()>> waiting GUARDED_BY(mutex);
 };
 
 TEST_F(LateIoThreadsTest, FollowerDoesNotWaitForThoseOfTheLeader) {
@@ -82,6 +82,7 @@ TEST_F(LateIoThreadsTest, FollowerDoesNotWaitForThoseOfTheLeader) {
   ResponseFuture response = propose_async(log(requester), "asked by a follower");
   EXPECT_TRUE(response.get());
   stop(leader_id);
+  const MutexLock lock(mutex);
   for (auto& callback : waiting)
     callback();  // must not use the log that has ended; AddressSanitizer would find that
 }

@@ -81,7 +81,7 @@ class ClusterTrustTest : public ClusterTest {
 
   static MemberId member_id(TestNode& attacker, NodeNumber voter) {
     MemberId id = 0;
-    EXPECT_TRUE(attacker.wait_until([&] {
+    EXPECT_TRUE(attacker.wait_until([&]() REQUIRES(attacker.mutex) {
       const auto hello = std::ranges::find(attacker.hellos, NodeId(voter), &NodeInfo::node_id);
       if (hello != attacker.hellos.end()) id = hello->member_id;
       return id != 0;
@@ -96,7 +96,7 @@ class ClusterTrustTest : public ClusterTest {
                             .timeout = kRequestTimeout,
                             .membership_change = {.kind = MembershipChange::Kind::promote, .node_id = 4}};
     std::optional<Result<std::string>> outcome;
-    const auto has_reply = [&] {
+    const auto has_reply = [&]() REQUIRES(attacker.mutex) {
       for (const std::string& bytes : std::exchange(attacker.messages[voter], {})) {
         const DecodedMessage received = decode_message(bytes).value();
         const auto* reply = std::get_if<consensus::LeaderResponse>(&received.content);
@@ -166,8 +166,8 @@ TEST_F(ClusterTrustTest, CertificateForbidsAVoteAlsoAfterARefusedHello) {
     EXPECT_FALSE(attack(*attacker, voter, {}));
   claimed.restore_id = 2;  // a node cannot come from two restores
   (*attacker)->set_local_info(claimed);
-  ASSERT_TRUE(attacker->wait_until([&] {
-    return std::ranges::all_of(nodes[1].options.peers, [&](const Peer& voter) {
+  ASSERT_TRUE(attacker->wait_until([&]() REQUIRES(attacker->mutex) {
+    return std::ranges::all_of(nodes[1].options.peers, [&](const Peer& voter) REQUIRES(attacker->mutex) {
       return std::ranges::any_of(attacker->rejections, [&](const auto& rejection) { return rejection.first.id == voter.id; });
     });
   }));

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
 #include "store/consensus/logger.h"
@@ -32,7 +33,7 @@ class CommitPipeline::DeliveryTracker {
   // Runs the callbacks once, when everything up to `index` is visible: now, or when that delivery ends.
   void when_finished(Index index, std::vector<DeliveryWaiter> callbacks) {
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       if (finished_index_ < index) {
         for (DeliveryWaiter& waiter : callbacks)
           waiters_.push_back({index, waiter.deadline, std::move(waiter.callback)});
@@ -46,23 +47,23 @@ class CommitPipeline::DeliveryTracker {
   void mark_finished(Index index) {
     std::vector<DeliveryWaiter> due;
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       finished_index_ = std::max(finished_index_, index);
-      due = extract_if(waiters_, [&](const DeliveryWaiter& waiter) { return waiter.index <= finished_index_; });
+      due = extract_if(waiters_, [finished = finished_index_](const DeliveryWaiter& waiter) { return waiter.index <= finished; });
     }
     for (DeliveryWaiter& waiter : due)
       waiter.callback({});
   }
 
   Index finished_index() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return finished_index_;
   }
 
  private:
-  std::mutex mutex_;
-  Index finished_index_ = 0;                // guarded by mutex_
-  std::vector<DeliveryWaiter> waiters_;  // guarded by mutex_
+  Mutex mutex_;
+  Index finished_index_ GUARDED_BY(mutex_) = 0;
+  std::vector<DeliveryWaiter> waiters_ GUARDED_BY(mutex_);
 };
 
 CommitPipeline::CommitPipeline(const Clock& clock, LatencyMonitor& latency_monitor, Path directory, const SnapshotStore& snapshots, StateMachine& state_machine,
@@ -329,19 +330,19 @@ std::size_t CommitPipeline::roll_back(const Error& error) {
 // --- waiting for a flush ---
 
 void CommitPipeline::notify_when_flushed(Log::DoneCallback callback) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   flush_waiters_.push_back(std::move(callback));
 }
 
 bool CommitPipeline::is_flush_requested() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return !flush_waiters_.empty();
 }
 
 void CommitPipeline::complete_flush_waiters(const Result<>& outcome) {
   std::vector<Log::DoneCallback> waiting;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     waiting.swap(flush_waiters_);
   }
   for (Log::DoneCallback& callback : waiting)

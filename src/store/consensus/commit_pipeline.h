@@ -15,12 +15,12 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "store/consensus/log.h"
 #include "store/consensus/latency_monitor.h"
@@ -142,8 +142,8 @@ class CommitPipeline {
   bool log_matches_ = false;         // the entry that the machine applied last was found in the log
 
   std::atomic<Index> delivered_index_ = 0, flushed_index_ = 0;
-  mutable std::mutex mutex_;
-  std::vector<Log::DoneCallback> flush_waiters_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::vector<Log::DoneCallback> flush_waiters_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::consensus

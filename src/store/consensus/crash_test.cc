@@ -8,12 +8,12 @@
 #include <unistd.h>
 
 #include <cstdlib>
-#include <mutex>
 #include <random>
 #include <set>
 
 #include <spawn.h>
 
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "store/consensus/log_fixture.h"
 
@@ -56,9 +56,9 @@ TEST(KillTest, DISABLED_Victim) {
   auto log = Log::open(options_in(directory, snapshot_after, parse_uint(std::getenv(kCopied), "bytes").value()), state_machine);
   ASSERT_TRUE(log) << log.error().message;
   std::uint64_t next = round * 1'000'000;  // guarded by mutex, so that numbers are proposed in their order
-  std::recursive_mutex mutex;              // an answer may run within propose()
+  RecursiveMutex mutex;              // an answer may run within propose()
   std::function<void()> propose = [&] {
-    const std::lock_guard lock(mutex);
+    const RecursiveMutexLock lock(mutex);
     const std::uint64_t id = ++next;
     (*log)->propose(make_command(id, bytes), std::chrono::seconds(60), [&, id](Result<std::string> result) {
       if (!result || ::write(kAcknowledgements, &id, sizeof id) != sizeof id) std::abort();

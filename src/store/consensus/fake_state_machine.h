@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <fstream>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -13,6 +12,7 @@
 
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "store/consensus/log.h"
 
@@ -28,15 +28,15 @@ class FakeStateMachine final : public StateMachine {
   }
 
   std::vector<Command> commands() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return committed_;
   }
   std::vector<std::size_t> batch_sizes() const {  // number of commands in each deliver()
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return batch_sizes_;
   }
   std::vector<std::size_t> transaction_sizes() const {  // number of commands in each commit()
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return transaction_sizes_;
   }
 
@@ -50,7 +50,7 @@ class FakeStateMachine final : public StateMachine {
   std::atomic<int> rollback_count = 0;
 
   AppliedPosition last_applied() const override {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return last_position(committed_);
   }
   std::string cluster_id() const override { return last_applied().index == 0 ? "" : "a list"; }
@@ -70,7 +70,7 @@ class FakeStateMachine final : public StateMachine {
   Result<> deliver(std::move_only_function<void()> callback) override {
     TRYV(record_if_failed(on_deliver()));
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       batch_sizes_.push_back(pending_.size() - delivered_count_);
     }
     delivered_count_ = pending_.size();
@@ -88,7 +88,7 @@ class FakeStateMachine final : public StateMachine {
       if (!out) return fail(Code::unavailable, "cannot write " + file_.string());
     }
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       transaction_sizes_.push_back(pending_.size());
       committed_.insert(committed_.end(), pending_.begin(), pending_.end());
     }
@@ -132,7 +132,7 @@ class FakeStateMachine final : public StateMachine {
     ++restore_count;
     TRY(const std::string snapshot, read_file(file));
     if (!file_.empty()) TRYV(write_file(file_, snapshot));
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     committed_.clear();
     decode(snapshot, committed_);
     return {};
@@ -185,7 +185,7 @@ class FakeStateMachine final : public StateMachine {
     return offset;
   }
 
-  void load(std::string_view content) {
+  void load(std::string_view content) REQUIRES(mutex_) {
     const std::size_t valid_bytes = decode(content, committed_);
     if (valid_bytes != content.size()) std::filesystem::resize_file(file_, valid_bytes);  // killed in the middle of a batch
   }
@@ -194,9 +194,10 @@ class FakeStateMachine final : public StateMachine {
   std::vector<Command> pending_;  // of the open transaction
   std::size_t delivered_count_ = 0;     // number of delivered commands among them
   bool failed_ = false;
-  mutable std::mutex mutex_;
-  std::vector<Command> committed_;                   // guarded by mutex_
-  std::vector<std::size_t> batch_sizes_, transaction_sizes_;  // guarded by mutex_
+  mutable Mutex mutex_;
+  std::vector<Command> committed_ GUARDED_BY(mutex_);
+  std::vector<std::size_t> batch_sizes_ GUARDED_BY(mutex_);
+  std::vector<std::size_t> transaction_sizes_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::consensus

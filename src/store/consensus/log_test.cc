@@ -2,8 +2,8 @@
 
 #include <future>
 #include <latch>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "store/consensus/log_fixture.h"
 
 namespace cc::consensus {
@@ -37,13 +37,13 @@ TEST_F(LogTest, AppliesAndAnswersInTheOrderOfProposals) {
   FakeStateMachine state_machine;
   auto log = open_log(options(), state_machine);
   ASSERT_TRUE(log);
-  std::mutex mutex;
+  Mutex mutex;  // guards `completed`
   std::vector<int> completed;
   std::latch all(1000);
   for (int i = 0; i < 1000; ++i) {
     log->propose(std::to_string(i), kRequestTimeout, [&, i](Result<std::string> result) {
       EXPECT_TRUE(result);
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       completed.push_back(i);
       all.count_down();
     });

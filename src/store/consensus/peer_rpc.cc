@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "base/mutex.h"
 #include "store/consensus/errors.h"
 
 namespace cc::consensus {
@@ -26,12 +27,12 @@ PeerRpc::PeerRpc(NodeId self, SteadyTime::duration liveness_timeout, SendFunctio
 PeerRpc::~PeerRpc() = default;
 
 void PeerRpc::call(PeerQuery query, SteadyTime deadline, Log::ResponseCallback on_response) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   new_calls_.push_back({.query = std::move(query), .deadline = deadline, .on_response = std::move(on_response)});
 }
 
 void PeerRpc::set_handler(Log::QueryHandler handler) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   handler_ = std::move(handler);
 }
 
@@ -44,7 +45,7 @@ void PeerRpc::enqueue_call(Call call) {
 void PeerRpc::drain_inbox() {
   std::vector<Call> calls;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     calls.swap(new_calls_);
   }
   for (Call& pending : calls)
@@ -107,7 +108,7 @@ void PeerRpc::handle_request(const NodeId& from, QueryRequest request, SteadyTim
 
   Log::QueryHandler handler;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     handler = handler_;
   }
   if (!handler || pending_query_count_ >= kMaxPendingCalls || request.query.payload.size() > PeerQuery::kMaxBytes)

@@ -13,12 +13,12 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "store/consensus/log.h"
 #include "store/consensus/messages.h"
 
@@ -74,9 +74,9 @@ class PeerRpc {
   const SteadyTime::duration liveness_timeout_;
   const SendFunction send_;
 
-  std::mutex mutex_;
-  std::vector<Call> new_calls_;  // guarded by mutex_
-  Log::QueryHandler handler_;     // guarded by mutex_
+  Mutex mutex_;
+  std::vector<Call> new_calls_ GUARDED_BY(mutex_);
+  Log::QueryHandler handler_ GUARDED_BY(mutex_);
 
   CallMap calls_;
   std::uint64_t next_request_id_;

@@ -1,15 +1,15 @@
 #include "store/consensus/peer_rpc.h"
 
-#include <condition_variable>
 #include <deque>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include <gtest/gtest.h>
+
+#include "base/mutex.h"
 
 namespace cc::consensus {
 namespace {
@@ -26,7 +26,7 @@ class PeerRpcTest : public testing::Test {
   PeerRpcTest() {
     for (const int node : {1, 2, 3}) {
       const auto send = [this, node](const NodeId& to, std::string bytes) {
-        const std::lock_guard lock(mutex);
+        const MutexLock lock(mutex);
         wire.push_back({.from = node, .to = to, .bytes = std::move(bytes)});
         arrived.notify_one();
       };
@@ -55,8 +55,8 @@ class PeerRpcTest : public testing::Test {
   // Delivers messages until the call has ended. Returns the answer, or "failed".
   std::string wait_for(const Outcome& outcome) {
     while (!outcome) {
-      std::unique_lock lock(mutex);
-      if (!arrived.wait_for(lock, 1min, [&] { return !wire.empty(); })) return "hangs";
+      MutexLock lock(mutex);
+      if (!arrived.wait_for(lock, 1min, [&]() REQUIRES(mutex) { return !wire.empty(); })) return "hangs";
       Packet packet = std::move(wire.front());
       wire.pop_front();
       lock.unlock();
@@ -76,9 +76,9 @@ class PeerRpcTest : public testing::Test {
     std::string bytes;
   };
   SteadyTime now = std::chrono::steady_clock::now() + 1h;  // the answering threads never find a question expired
-  std::mutex mutex;
-  std::condition_variable arrived;
-  std::deque<Packet> wire;
+  Mutex mutex;
+  CondVar arrived;
+  std::deque<Packet> wire GUARDED_BY(mutex);
   std::deque<Outcome> outcomes;
   std::map<NodeId, PeerRpc> nodes;
 };
@@ -131,7 +131,10 @@ TEST_F(PeerRpcTest, LimitTheBytesOnAConnection) {
   EXPECT_EQ(wait_for(send_query(2, 3, 5)), "failed") << "the answer is longer";
   for (int i = 0; i < 20; ++i)
     send_query(2, 3, PeerQuery::kMaxBytes - 1);
-  EXPECT_EQ(wire.size(), PeerRpc::kMaxInFlightBytes / PeerQuery::kMaxBytes);
+  {
+    const MutexLock lock(mutex);
+    EXPECT_EQ(wire.size(), PeerRpc::kMaxInFlightBytes / PeerQuery::kMaxBytes);
+  }
   for (std::size_t i = 1; i < outcomes.size(); ++i)
     EXPECT_EQ(wait_for(outcomes[i]), "3 answers x");
 }

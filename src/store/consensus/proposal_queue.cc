@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "base/error_json.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
@@ -37,7 +38,7 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
   } else {
     Entry entry = make_framed_entry(command);  // not under the lock
     const bool essential = full_disk_mode_ && is_allowed_on_full_disk_(command);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (close_error_ && !(full_disk_mode_ && essential)) {
       rejection = *close_error_;
     } else if (pending_bytes_ + command.size() > max_bytes_) {
@@ -66,7 +67,7 @@ bool ProposalQueue::enqueue(std::string_view command, SteadyTime now, SteadyTime
 std::vector<Proposal> ProposalQueue::take_batch() {
   std::vector<Proposal> batch;
   std::size_t bytes = 0;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   while (!waiting_.empty() && batch.size() < kMaxBatchProposals) {
     Proposal& proposal = waiting_.front();
     if (!batch.empty() && bytes + proposal.entry.bytes.size() > kMaxBatchBytes) break;
@@ -78,24 +79,24 @@ std::vector<Proposal> ProposalQueue::take_batch() {
 }
 
 void ProposalQueue::requeue(std::vector<Proposal> batch) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   waiting_.insert(waiting_.begin(), std::move_iterator(batch.begin()), std::move_iterator(batch.end()));
 }
 
 bool ProposalQueue::empty() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return waiting_.empty();
 }
 
 void ProposalQueue::close(const Error& error) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   close_error_ = error;
   full_disk_mode_ = false;
 }
 
 void ProposalQueue::enter_full_disk_mode(const Error& error) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     close_error_ = error;
     full_disk_mode_ = true;
   }
@@ -103,20 +104,20 @@ void ProposalQueue::enter_full_disk_mode(const Error& error) {
 }
 
 void ProposalQueue::open() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   close_error_.reset();
   full_disk_mode_ = false;
 }
 
 void ProposalQueue::release_capacity(std::size_t count, std::uint64_t bytes) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   CHECK(count <= stats_.pending_count && bytes <= pending_bytes_, count, stats_.pending_count, bytes, pending_bytes_);
   stats_.pending_count -= count;
   pending_bytes_ -= bytes;
 }
 
 void ProposalQueue::record_failures(std::uint64_t count) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stats_.failed_count += count;
 }
 
@@ -133,7 +134,7 @@ void ProposalQueue::reject(std::vector<Proposal> batch, const Error& error) {
 std::size_t ProposalQueue::reject_waiting(const Error& error, const std::function<bool(const Proposal&)>& predicate) {
   std::vector<Proposal> batch;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     batch = extract_if(waiting_, predicate);
   }
   const std::size_t count = batch.size();
@@ -142,7 +143,7 @@ std::size_t ProposalQueue::reject_waiting(const Error& error, const std::functio
 }
 
 ProposalQueue::Stats ProposalQueue::stats() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return stats_;
 }
 

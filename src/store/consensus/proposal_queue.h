@@ -6,13 +6,13 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "store/consensus/log.h"
 #include "store/consensus/storage/entry.h"
 
@@ -78,11 +78,11 @@ class ProposalQueue {
  private:
   const std::uint64_t max_bytes_;
   const CommandPredicate is_allowed_on_full_disk_;
-  mutable std::mutex mutex_;
-  std::deque<Proposal> waiting_;
-  std::uint64_t pending_bytes_ = 0;
-  Stats stats_;
-  std::optional<Error> close_error_;
+  mutable Mutex mutex_;
+  std::deque<Proposal> waiting_ GUARDED_BY(mutex_);
+  std::uint64_t pending_bytes_ GUARDED_BY(mutex_) = 0;
+  Stats stats_ GUARDED_BY(mutex_);
+  std::optional<Error> close_error_ GUARDED_BY(mutex_);
   std::atomic<bool> full_disk_mode_ = false;  // takes effect although close_error_ is set; written under mutex_
 };
 

@@ -4,6 +4,8 @@
 #include <ranges>
 #include <utility>
 
+#include "base/mutex.h"
+
 namespace cc::consensus {
 namespace {
 
@@ -24,7 +26,7 @@ constexpr std::chrono::seconds kWaiterFlagTtl{1};
 
 void PropagationTracker::notify_when_reached(Index index, std::move_only_function<void()> callback) {
   if (propagated_index() < index) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (propagated_index() < index) {
       waiters_.emplace(index, std::move(callback));
       had_waiters_ = true;
@@ -39,7 +41,7 @@ void PropagationTracker::set_propagated_index(Index index) {
   if (index == propagated_index()) return;
   std::vector<std::move_only_function<void()>> due;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     index_.store(index, std::memory_order_release);
     const auto later = waiters_.upper_bound(index);
     for (auto it = waiters_.begin(); it != later; it = waiters_.erase(it))
@@ -50,7 +52,7 @@ void PropagationTracker::set_propagated_index(Index index) {
 }
 
 bool PropagationTracker::consume_had_waiters(bool wake_on_next_waiter) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   should_wake_ = wake_on_next_waiter;
   return std::exchange(had_waiters_, false);
 }
@@ -81,7 +83,7 @@ void ReadLease::set_peers(const std::vector<PeerInfo>& peers, SteadyTime::durati
     link.same_site = peer.same_site;
     link.is_voter = peer.is_voter;
   }
-  const std::lock_guard lock(site_mutex_);
+  const MutexLock lock(site_mutex_);
   peers_ = peers;
 }
 
@@ -234,7 +236,7 @@ void ReadLease::send_reports(const ReplicaState& state, Index commit_index, Stea
 
 void ReadLease::record_report_arrival(const NodeId& from, const ProgressReport& report, SteadyTime now) {
   if (!report.is_up_to_date) return;
-  const std::lock_guard lock(site_mutex_);
+  const MutexLock lock(site_mutex_);
   const auto peer = std::ranges::find(peers_, from, &PeerInfo::node);
   if (peer == peers_.end() || !peer->same_site) return;
   if (now - site_up_to_date_at_ >= peer_timeout()) site_up_to_date_since_ = now;
@@ -243,7 +245,7 @@ void ReadLease::record_report_arrival(const NodeId& from, const ProgressReport& 
 
 std::optional<SteadyTime::duration> ReadLease::time_behind_site_peers(SteadyTime now) const {
   if (now < up_to_date_until_.load(std::memory_order_relaxed)) return std::nullopt;
-  const std::lock_guard lock(site_mutex_);
+  const MutexLock lock(site_mutex_);
   if (now - site_up_to_date_at_ >= peer_timeout()) return std::nullopt;
   return now - std::max(site_up_to_date_since_, last_up_to_date_at_.load(std::memory_order_relaxed));
 }

@@ -13,11 +13,11 @@
 #include <limits>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "store/consensus/log.h"
 #include "store/consensus/latency_monitor.h"
 
@@ -58,10 +58,11 @@ class PropagationTracker {
 
  private:
   std::atomic<Index> index_ = kUnbounded;
-  std::mutex mutex_;  // guards the members below, and changes of index_
+  Mutex mutex_;  // also serializes changes of index_
   const std::function<void()> wake_;
-  std::multimap<Index, std::move_only_function<void()>> waiters_;
-  bool had_waiters_ = false, should_wake_ = true;
+  std::multimap<Index, std::move_only_function<void()>> waiters_ GUARDED_BY(mutex_);
+  bool had_waiters_ GUARDED_BY(mutex_) = false;
+  bool should_wake_ GUARDED_BY(mutex_) = true;
 };
 
 // Log thread only, except where it says otherwise. Has no clock and no network of its own.
@@ -159,9 +160,10 @@ class ReadLease {
   Index overdue_index_ = 0;            // delivered for so long that no node is waited for
   SteadyTime has_waiters_until_{};           // ProgressReport::has_waiters
 
-  mutable std::mutex site_mutex_;  // guards the members below, and changes of peers_
+  mutable Mutex site_mutex_;  // also serializes changes of peers_
   // Reports of current nodes of this site have arrived from the first time until the second, without a long pause.
-  SteadyTime site_up_to_date_since_{}, site_up_to_date_at_{};
+  SteadyTime site_up_to_date_since_ GUARDED_BY(site_mutex_){};
+  SteadyTime site_up_to_date_at_ GUARDED_BY(site_mutex_){};
 };
 
 }  // namespace cc::consensus

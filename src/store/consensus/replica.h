@@ -10,13 +10,13 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/mutex.h"
 #include "store/consensus/catch_up_tracker.h"
 #include "store/consensus/commit_pipeline.h"
 #include "store/consensus/request_router.h"
@@ -200,10 +200,10 @@ class Replica final : RaftNode::Delegate, public Network::Receiver {
 
   std::atomic<bool> stopping_ = false, snapshot_requested_ = false;
   std::atomic<bool> stale_ = true, single_node_ = false, is_observer_ = false;
-  mutable std::mutex status_mutex_;
-  Status status_;  // changed under status_mutex_; status() adds what must not wait for a turn
-  std::mutex events_mutex_;
-  std::vector<std::move_only_function<void()>> events_;  // guarded by events_mutex_
+  mutable Mutex status_mutex_;
+  Status status_;  // changed under status_mutex_ by the log thread, which reads it without; status() adds what must not wait for a turn
+  Mutex events_mutex_;
+  std::vector<std::move_only_function<void()>> events_ GUARDED_BY(events_mutex_);
 
   SteadyTime unknown_message_warned_at_{};  // of the network's thread
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/logger.h"
@@ -175,7 +176,7 @@ void Replica::publish_status() {
   } else {
     catch_up_.on_log_closed(now);
   }
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   status_.node_id = options_.node_id;
   if (phase_ == Phase::open) {
     raft_->fill_status(status_);
@@ -218,7 +219,7 @@ void Replica::publish_status() {
 Status Replica::status() const {
   Status status;
   {
-    const std::lock_guard lock(status_mutex_);
+    const MutexLock lock(status_mutex_);
     status = status_;
   }
   const auto counts = proposals_.stats();

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
 #include "store/consensus/logger.h"
 #include "store/consensus/membership/errors.h"
 #include "store/consensus/replica.h"
@@ -26,7 +27,7 @@ void Replica::on_message(NodeId from, std::string message) {
   if (const auto* report = std::get_if<ProgressReport>(&decoded->content)) read_lease_.record_report_arrival(from, *report, clock_.now());
   {
     constexpr std::size_t kMaxEvents = 65536;  // the log thread hangs. Messages may be lost at any time
-    const std::lock_guard lock(events_mutex_);
+    const MutexLock lock(events_mutex_);
     if (events_.size() >= kMaxEvents) return;
   }
   post([this, from, decoded = *std::move(decoded)]() mutable { handle_message(from, std::move(decoded)); });
@@ -73,7 +74,7 @@ void Replica::on_rejected(const Peer& peer, const Error& error) {
 void Replica::post(std::move_only_function<void()> event) {
   bool first = false;
   {
-    const std::lock_guard lock(events_mutex_);
+    const MutexLock lock(events_mutex_);
     first = events_.empty();
     events_.push_back(std::move(event));
   }
@@ -85,7 +86,7 @@ void Replica::post(std::move_only_function<void()> event) {
 void Replica::process_events() {
   std::vector<std::move_only_function<void()>> events;
   {
-    const std::lock_guard lock(events_mutex_);
+    const MutexLock lock(events_mutex_);
     events.swap(events_);
   }
   for (auto& event : events)
@@ -201,7 +202,7 @@ void Replica::check_clock_skew() {
     kLog.info("the clock of this node agrees with those of the other nodes again");
   }
   clock_skewed_ = differs;
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   status_.clock_skews = std::move(clocks);
 }
 
@@ -221,7 +222,7 @@ void Replica::check_state_hashes(SteadyTime now) {
     if (std::ranges::find(status_.diverged_members, node) == status_.diverged_members.end())
       kLog.error("another node has other results for the same log entries", {{"node", node.text()}});
   }
-  const std::lock_guard lock(status_mutex_);
+  const MutexLock lock(status_mutex_);
   status_.diverged_members = std::move(result.diverged_members);
 }
 

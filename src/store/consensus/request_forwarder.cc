@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/mutex.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/proposal_queue.h"
 
@@ -22,12 +23,12 @@ RequestForwarder::RequestForwarder(CommitPipeline& pipeline, SendFunction send, 
     : pipeline_(pipeline), send_(std::move(send)), next_request_id_(first_request_id) {}
 
 void RequestForwarder::enqueue(std::string payload, SteadyTime deadline, ResponseCallback on_response) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   inbox_.push_back({.payload = std::move(payload), .deadline = deadline, .on_response = std::move(on_response)});
 }
 
 void RequestForwarder::drain_inbox() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::ranges::move(std::exchange(inbox_, {}), std::back_inserter(waiting_));
 }
 
@@ -86,7 +87,7 @@ void RequestForwarder::expire_requests(SteadyTime now, const Error& error) {
 }
 
 void RequestForwarder::set_handler(Log::ForwardHandler handler) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   handler_ = std::move(handler);
 }
 
@@ -94,7 +95,7 @@ void RequestForwarder::handle_request(const NodeId& from, const LeaderRequest& r
   const auto response = [this, from, id = request.id](Result<std::string> outcome) {
     send_(from, encode(LeaderResponse{.id = id, .result = std::move(outcome), .index = pipeline_.delivered_index()}));
   };
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!handler_) return response(fail(with_outcome_details(errors::NoReachableLeader{}, false)));
   handler_(from, std::string(request.command), response);
 }

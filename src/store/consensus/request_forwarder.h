@@ -11,11 +11,11 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "store/consensus/commit_pipeline.h"
 #include "store/consensus/log.h"
 #include "store/consensus/messages.h"
@@ -57,9 +57,9 @@ class RequestForwarder {
   CommitPipeline& pipeline_;
   const SendFunction send_;
 
-  std::mutex mutex_;
-  std::vector<PendingRequest> inbox_;     // guarded by mutex_
-  Log::ForwardHandler handler_;  // guarded by mutex_, also while it runs
+  Mutex mutex_;
+  std::vector<PendingRequest> inbox_ GUARDED_BY(mutex_);
+  Log::ForwardHandler handler_ GUARDED_BY(mutex_);  // runs with the mutex held
 
   std::deque<PendingRequest> waiting_;
   std::map<std::uint64_t, PendingRequest> in_flight_by_id_;  // by id

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/mutex.h"
 #include "store/consensus/errors.h"
 #include "store/consensus/extract_if.h"
 #include "store/consensus/storage/entry_frame.h"
@@ -43,12 +44,12 @@ RequestRouter::RequestRouter(ProposalQueue& proposals, CommitPipeline& pipeline,
       next_request_id_(first_request_id) {}
 
 void RequestRouter::read_barrier(SteadyTime deadline, Log::DoneCallback callback) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   new_barriers_.push_back({.deadline = deadline, .on_done = defer_until_delivered(deadline, std::move(callback))});
 }
 
 void RequestRouter::change_membership(MembershipChange change, SteadyTime deadline, Log::DoneCallback callback) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   new_changes_.push_back({.change = std::move(change), .deadline = deadline, .on_done = defer_until_delivered(deadline, std::move(callback))});
 }
 
@@ -63,7 +64,7 @@ std::move_only_function<void(Result<Index>)> RequestRouter::defer_until_delivere
 // --- each turn ---
 
 void RequestRouter::drain_inbox() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   std::ranges::move(std::exchange(new_barriers_, {}), std::back_inserter(barriers_));
   std::ranges::move(std::exchange(new_changes_, {}), std::back_inserter(changes_));
 }

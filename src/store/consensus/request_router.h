@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -19,6 +18,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "store/consensus/commit_pipeline.h"
 #include "store/consensus/request_forwarder.h"
 #include "store/consensus/log.h"
@@ -91,9 +91,9 @@ class RequestRouter {
   const SendFunction send_;
   RequestForwarder forwarder_;
 
-  std::mutex mutex_;
-  std::vector<ReadBarrier> new_barriers_;  // guarded by mutex_
-  std::vector<PendingMembershipChange> new_changes_;  // guarded by mutex_
+  Mutex mutex_;
+  std::vector<ReadBarrier> new_barriers_ GUARDED_BY(mutex_);
+  std::vector<PendingMembershipChange> new_changes_ GUARDED_BY(mutex_);
 
   std::vector<ReadBarrier> barriers_;                          // not sent yet
   std::map<std::uint64_t, std::vector<ReadBarrier>> pending_reads_;  // by the context of their first read request

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
 #include "store/consensus/wire.h"
 
 namespace cc::consensus {
@@ -41,7 +42,7 @@ Timestamp SynchronizedClock::wall_time() const {
 }
 
 void SynchronizedClock::set_members(const NodeId& self, const std::vector<NodeId>& members, std::vector<NodeId> voters) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   voters_ = std::move(voters);
   self_ = self;
   const auto before = std::exchange(peer_offsets_, {});
@@ -71,7 +72,7 @@ void SynchronizedClock::update_offset_bounds() {
 std::vector<ClockSkew> SynchronizedClock::skews() const {
   std::vector<std::pair<NodeId, Offset>> clocks;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     clocks.emplace_back(self_, local_offset());
     for (const auto& [node, offset] : peer_offsets_) {
       if (offset) clocks.emplace_back(node, *offset);
@@ -111,7 +112,7 @@ void SynchronizedClock::on_pong(const NodeId& from, std::string_view response) {
   const milliseconds sent_at(in->ping_sent_ms()), wall(in->wall_ms()), now = milliseconds_since_epoch(local_clock_.now());
   if (sent_at < milliseconds(0) || sent_at > now || now - sent_at >= kSkewTolerance) return;
   if (wall < milliseconds(0) || wall > kMaxWallTime) return;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto node = peer_offsets_.find(from);
   if (node == peer_offsets_.end()) return;
   // The other node has read its clock at some time between `sent_at` and `now`. A ping that has waited behind a long

@@ -7,13 +7,13 @@
 #include <cstdint>
 #include <limits>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "model/node_id.h"
 
 namespace cc::consensus {
@@ -53,14 +53,14 @@ class SynchronizedClock final : public Clock {
   static constexpr std::int64_t kNoLimit = std::numeric_limits<std::int64_t>::max();
 
   Offset local_offset() const;
-  void update_offset_bounds();  // requires: mutex_ is held
+  void update_offset_bounds() REQUIRES(mutex_);
 
   const Clock& local_clock_;
   std::atomic<std::int64_t> min_offset_ms_ = -kNoLimit, max_offset_ms_ = kNoLimit;  // of the offset, in milliseconds
-  mutable std::mutex mutex_;
-  NodeId self_;                                     // guarded by mutex_
-  std::vector<NodeId> voters_;                      // guarded by mutex_
-  std::map<NodeId, std::optional<Offset>> peer_offsets_;  // guarded by mutex_; nullopt: not known yet
+  mutable Mutex mutex_;
+  NodeId self_ GUARDED_BY(mutex_);
+  std::vector<NodeId> voters_ GUARDED_BY(mutex_);
+  std::map<NodeId, std::optional<Offset>> peer_offsets_ GUARDED_BY(mutex_);  // nullopt: not known yet
 };
 
 }  // namespace cc::consensus

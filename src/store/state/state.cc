@@ -1,7 +1,6 @@
 #include "store/state/state.h"
 
 #include <atomic>
-#include <mutex>
 #include <optional>
 #include <utility>
 
@@ -10,6 +9,7 @@
 
 #include "base/check.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "store/proto/command.pb.h"
 #include "store/state/apply/apply.h"
 #include "store/state/apply/apply_state.h"
@@ -43,8 +43,8 @@ struct State::Impl {
   bool failed = false;               // only roll_back() is allowed
   std::atomic<bool> in_use = false;  // see ExclusiveUseGuard
 
-  mutable std::mutex mutex;
-  AppliedPosition committed;  // guarded by mutex
+  mutable Mutex mutex;
+  AppliedPosition committed GUARDED_BY(mutex);
 
   Result<> open();
   void close() {
@@ -53,7 +53,7 @@ struct State::Impl {
   }
   Result<> begin();
   void set_committed(AppliedPosition position) {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     committed = std::move(position);
   }
 };
@@ -159,7 +159,7 @@ Result<std::unique_ptr<State>> State::open(const Path& file, StateOptions option
 }
 
 AppliedPosition State::position() const {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   return impl_->committed;
 }
 

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 
 namespace cc::view {
 namespace {
@@ -190,13 +191,13 @@ ReleasePtr PackedRelease::unpack() const {
     return release;
   }
   {
-    const std::lock_guard lock(external->mutex);
+    const MutexLock lock(external->mutex);
     if (ReleasePtr in_use = external->unpacked.lock()) return in_use;
   }
   // Without the lock, for which an I/O thread may wait. Not make_shared(), whose memory the weak pointer would keep.
   auto release = std::make_unique<Release>();
   unpack_into(*release);
-  const std::lock_guard lock(external->mutex);
+  const MutexLock lock(external->mutex);
   ReleasePtr in_use = external->unpacked.lock();
   if (!in_use) external->unpacked = in_use = std::move(release);
   return in_use;

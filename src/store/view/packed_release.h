@@ -5,7 +5,6 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -14,6 +13,7 @@
 
 #include <boost/smart_ptr/intrusive_ptr.hpp>
 
+#include "base/mutex.h"
 #include "model/config_event.h"
 #include "model/gray.h"
 #include "model/types.h"
@@ -68,8 +68,8 @@ class PackedRelease {
   struct ExternalContent {
     InlineHeader header;  // without a content
     SharedContent content;
-    std::mutex mutex{};
-    std::weak_ptr<const Release> unpacked{};  // guarded by mutex
+    Mutex mutex{};
+    std::weak_ptr<const Release> unpacked GUARDED_BY(mutex){};
   };
   using Storage = std::variant<ReleasePtr, InlineHeader, std::unique_ptr<ExternalContent>>;
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/mutex.h"
 
 namespace cc::view {
 
@@ -27,7 +28,7 @@ std::size_t ShardLoader::find_shard_index(std::string_view address) const {
 
 const Result<ShardLoader::Releases>& ShardLoader::get_or_load(std::size_t number) {
   Shard& entry = shards_[number];
-  const std::lock_guard lock(entry.mutex);
+  const MutexLock lock(entry.mutex);
   if (!entry.is_loaded) {
     entry.releases = load_shard_(number);
     entry.is_loaded = true;

@@ -6,12 +6,12 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <thread>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "store/view/packed_release.h"
 
@@ -42,7 +42,7 @@ class ShardLoader {
 
  private:
   struct Shard {
-    std::mutex mutex;  // held while it is loaded
+    Mutex mutex;  // held while it is loaded
     std::atomic<bool> is_loaded{false};
     Result<Releases> releases;
   };

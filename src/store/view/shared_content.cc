@@ -1,10 +1,10 @@
 #include "store/view/shared_content.h"
 
 #include <algorithm>
-#include <mutex>
 #include <unordered_map>
 
 #include "base/compression.h"
+#include "base/mutex.h"
 
 namespace cc::view {
 namespace {
@@ -13,12 +13,12 @@ namespace {
 class InternTable {
  public:
   std::shared_ptr<const std::string> find(const std::string& sha256) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto it = entries_.find(sha256);
     return it == entries_.end() ? nullptr : it->second.lock();
   }
   void add(const std::string& sha256, const std::shared_ptr<const std::string>& bytes) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     entries_.insert_or_assign(sha256, bytes);
     if (entries_.size() < sweep_threshold_) return;
     std::erase_if(entries_, [](const auto& entry) { return entry.second.expired(); });
@@ -27,9 +27,9 @@ class InternTable {
 
  private:
   static constexpr std::size_t kMinSweepThreshold = 256;
-  std::mutex mutex_;
-  std::unordered_map<std::string, std::weak_ptr<const std::string>> entries_;  // guarded by mutex_
-  std::size_t sweep_threshold_ = kMinSweepThreshold;                                          // guarded by mutex_
+  Mutex mutex_;
+  std::unordered_map<std::string, std::weak_ptr<const std::string>> entries_ GUARDED_BY(mutex_);
+  std::size_t sweep_threshold_ GUARDED_BY(mutex_) = kMinSweepThreshold;
 };
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string_view>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "cli/address.h"
@@ -77,7 +77,7 @@ Result<std::vector<verification::TargetConnection>> open_connections(Session& se
   TRY(const std::string url, session.current_server_url());
   TRY(const TlsFiles tls, session.tls_files());
   TRY(const std::string token, session.token());
-  const auto session_mutex = std::make_shared<std::mutex>();
+  const auto session_mutex = std::make_shared<Mutex>();  // serializes the use of `session`
   std::vector<verification::TargetConnection> connections(importers::kMaxConcurrentRequests);
   for (verification::TargetConnection& connection : connections) {
     TRY(http::Client created,
@@ -86,7 +86,7 @@ Result<std::vector<verification::TargetConnection>> open_connections(Session& se
     connection.send_as_client = [client](const http::ClientRequest& request) { return client->send(request); };
     connection.send_as_user = [&session, session_mutex, client, token](http::ClientRequest request) {
       if (token.empty()) {  // only the session finds the login at another node of the cluster
-        const std::scoped_lock lock(*session_mutex);
+        const MutexLock lock(*session_mutex);
         return session.send(std::move(request));
       }
       request.headers.emplace_back("Authorization", "Bearer " + token);

@@ -4,7 +4,6 @@
 #include <cerrno>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
@@ -13,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/table.h"
 #include "cli/commands.h"
 #include "cli/servers/demo/simulated_clients.h"
@@ -72,9 +72,9 @@ Result<> run_until_signal(Session& session, std::optional<std::uint16_t> port, c
                   fmt::format("export CONFIG_CENTER_SERVER={} CONFIG_CENTER_TOKEN={}\n", url, example.demo_user_token),
                   0600));
 
-  std::mutex output_mutex;
+  Mutex output_mutex;  // serializes the output
   const EventCallback on_event = [&](const std::string& message) {
-    const std::lock_guard lock(output_mutex);
+    const MutexLock lock(output_mutex);
     if (session.output_format == OutputFormat::table) (void)write_stdout("  " + escape_lines_for_terminal(message) + "\n");
   };
   TRY(const auto actors, start_simulated_clients(url, example, on_event));

@@ -1,10 +1,10 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
-#include <mutex>
 
 #include <CLI/CLI.hpp>
 
+#include "base/mutex.h"
 #include "base/system/portable.h"
 #include "cli/commands.h"
 #include "cli/servers/deploy/installation.h"
@@ -86,14 +86,14 @@ Result<> check_hosts(Session& session, const CheckEnvironmentOptions& options) {
 }  // namespace
 
 Result<> check_host_compatibility(Session& session, const deploy::Topology& topology, const deploy::ProgramRelease& release) {
-  std::mutex mutex;
+  Mutex mutex;  // guards `found`
   std::map<std::string, deploy::HostFacts> found;
   deploy::parallel_for_each(topology.hosts, kMaxParallelHosts, [&](const deploy::Host& host) {
     if (deploy::is_host_skipped(topology, host.name)) return;
     const SystemClock clock;
     auto facts =
         deploy::gather_system_facts(*deploy::connect_to_host(topology, host), topology, host, {clock, clock.now() + kRepairTimeout});
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (facts) found.emplace(host.name, *std::move(facts));
   });
   std::vector<deploy::CheckResult> findings;

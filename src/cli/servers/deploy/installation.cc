@@ -2,13 +2,13 @@
 
 #include <cstdlib>
 #include <map>
-#include <mutex>
 #include <ranges>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "cli/servers/deploy/deployment_output.h"
 #include "cli/servers/deploy/topology_file.h"
@@ -164,12 +164,12 @@ Result<> skip_unreachable_sites(Session& session, Installation& installation, co
     const deploy::Site* site = deploy::find_site_by_host(topology, host.name);
     return site == nullptr || deploy::is_host_listed(site->name, skipped_sites);
   });
-  std::mutex mutex;
+  Mutex mutex;  // guards `unreachable`
   std::map<std::string, Error> unreachable;  // by site
   deploy::parallel_for_each(candidates, candidates.size(), [&](const deploy::Host& host) {
     const auto result =
         deploy::connect_to_host(topology, host)->run(":", {installation.clock, installation.clock.now() + kReachabilityTimeout});
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (!result) unreachable.emplace(deploy::find_site_by_host(topology, host.name)->name, result.error());
   });
   for (deploy::Site& site : topology.sites) {

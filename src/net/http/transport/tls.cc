@@ -10,6 +10,7 @@
 #include <openssl/ssl.h>
 
 #include "base/crypto/certificate.h"
+#include "base/mutex.h"
 #include "base/system/local_addresses.h"
 #include "net/http/errors.h"
 
@@ -116,7 +117,7 @@ Result<std::shared_ptr<SSL_CTX>> make_context(const TlsContext::Impl& files) {
 ssl_st* TlsContext::Impl::create_session(int socket_fd, bool use_http2) {
   std::shared_ptr<SSL_CTX> context;
   {
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     context = ssl_context;
   }
   SSL* session = SSL_new(context.get());
@@ -151,7 +152,7 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certific
 
 Result<> TlsContext::reload() {
   TRY(auto created, make_context(*impl_));
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   auto result = validate_renewal_period(certificate_expiry(impl_->ssl_context.get()), created.get(), SystemClock().wall_time());
   if (const auto current = certificate_info(impl_->ssl_context.get()); result && current)
     result = validate_renewal_names(*current, *certificate_info(created.get()), local_host_names());
@@ -161,12 +162,12 @@ Result<> TlsContext::reload() {
 }
 
 CertificateInfo TlsContext::current_certificate() {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   return certificate_info(impl_->ssl_context.get()).value_or(CertificateInfo{});
 }
 
 std::optional<Timestamp> TlsContext::expires_at() {
-  const std::lock_guard lock(impl_->mutex);
+  const MutexLock lock(impl_->mutex);
   return certificate_expiry(impl_->ssl_context.get());
 }
 

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include <boost/asio/ip/address.hpp>
 
+#include "base/mutex.h"
 #include "net/http/server.h"
 
 struct ssl_st;
@@ -29,8 +29,8 @@ struct TlsContext::Impl {
   std::string certificate_file, key_file, client_ca_file;
   std::vector<asio::ip::address> plain_http_allowlist;  // constant once the server listens, like the next member
   bool allow_all_plain_http = false;
-  std::mutex mutex;
-  std::shared_ptr<ssl_ctx_st> ssl_context;  // guarded by mutex
+  Mutex mutex;
+  std::shared_ptr<ssl_ctx_st> ssl_context GUARDED_BY(mutex);
 };
 
 }  // namespace cc::http

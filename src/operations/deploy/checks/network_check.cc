@@ -1,7 +1,6 @@
 #include "operations/deploy/checks/network_check.h"
 
 #include <algorithm>
-#include <mutex>
 #include <optional>
 #include <thread>
 
@@ -9,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
@@ -113,6 +113,7 @@ class NetworkProber {
     parallel_for_each(host_names_, host_names_.size(), [this](const std::string& name) {
       run_on_host(name, make_host_script("network", "stop_listening", {{"process_file", pid_file_path(name)}}));
     });
+    const MutexLock lock(mutex_);
     return std::move(network_);
   }
 
@@ -131,7 +132,7 @@ class NetworkProber {
   void probe_ports(const std::string& name) {
     std::vector<RequiredConnection> connections = required_connections(hosts_.topology);
     std::erase_if(connections,
-                  [&](const RequiredConnection& connection) { return connection.source_host != name || !network_.tested_hosts.contains(connection.target_host); });
+                  [&](const RequiredConnection& connection) { return connection.source_host != name || std::ranges::find(host_names_, connection.target_host) == host_names_.end(); });
     if (connections.empty()) return;
     const auto output = run_on_host(name, port_probe_script(hosts_.topology, connections));
     if (!output) return;
@@ -140,7 +141,7 @@ class NetworkProber {
       if (!line.starts_with("reached=") || space == std::string_view::npos) continue;
       const auto port = parse_uint(trim(line.substr(space)), "port");
       if (!port) continue;
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       network_.reachable_ports.emplace(name, line.substr(8, space - 8), static_cast<Port>(*port));
     }
   }
@@ -152,7 +153,7 @@ class NetworkProber {
     if (!output || !output->starts_with("bytes=")) return;
     const auto bytes = parse_uint(trim(std::string_view(*output).substr(6)), "bytes");
     if (!bytes) return;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     network_.bandwidth_mbps[{from, to}] = network_.bandwidth_mbps[{to, from}] = static_cast<double>(*bytes) * 8 / 1e6;
   }
 
@@ -160,8 +161,8 @@ class NetworkProber {
   const std::string run_id_ = random_id();
   std::vector<std::string> host_names_;
   std::map<std::string, std::vector<Port>> free_ports_;
-  std::mutex mutex_;
-  NetworkMeasurements network_;  // results; guarded by mutex_
+  Mutex mutex_;
+  NetworkMeasurements network_ GUARDED_BY(mutex_);  // results
 };
 
 }  // namespace

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <functional>
 #include <map>
-#include <mutex>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "base/mutex.h"
 #include "base/system/host_port.h"
 #include "operations/deploy/files/cache.h"
 #include "operations/deploy/files/database.h"
@@ -259,7 +259,7 @@ void merge_exclusive_results(std::vector<CheckResult>& findings, const std::vect
 std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<HostProbe>& probes,
                                 const std::function<void()>& on_progress) {
   std::vector<CheckResult> findings(probes.size());
-  std::mutex mutex;
+  Mutex mutex;  // serializes on_progress()
   parallel_for_each(hosts.topology.hosts, hosts.concurrency, [&](const Host& host) {
     const auto connection = hosts.connect(host);
     bool reached = true;
@@ -275,7 +275,7 @@ std::vector<CheckResult> run_probes(const HostPool& hosts, const std::vector<Hos
                        .verdict = Verdict::not_tested,
                        .message = errors::FoundHostUnreachable{}};
       }
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       on_progress();
     }
   });

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
-#include <mutex>
 #include <optional>
 
 #include "base/crypto/crypto.h"
 #include "base/errors.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "operations/deploy/hosts/parallel_for_each.h"
 #include "operations/deploy/steps/errors.h"
@@ -142,11 +142,14 @@ class StageExecutor {
     });
   }
 
-  std::vector<StepResult> take_results() { return std::move(outcomes_); }
+  std::vector<StepResult> take_results() {
+    const MutexLock lock(mutex_);
+    return std::move(outcomes_);
+  }
 
  private:
   bool is_up_to_date(const Stage& stage, const std::string& host, const std::vector<StepResult>& planned) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return std::ranges::none_of(executed_, [&](const StepRef& ref) { return ref.step->host == host; }) &&
            std::ranges::none_of(planned, [&](const StepResult& outcome) {
              return outcome.stage_name == stage.name && outcome.host == host && outcome.state != State::unchanged;
@@ -154,7 +157,7 @@ class StageExecutor {
   }
 
   void record(StepResult outcome) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     on_step_(outcome);
     if (outcome.state != State::started) outcomes_.push_back(std::move(outcome));
   }
@@ -163,9 +166,12 @@ class StageExecutor {
   // stage the hosts run in parallel or one after the other, as before.
   template <class Function>
   void for_each_executed_reversed(const Function& function) {
-    for (auto it = executed_.rbegin(); it != executed_.rend();) {
+    MutexLock lock(mutex_);
+    const std::vector<StepRef> executed = executed_;
+    lock.unlock();
+    for (auto it = executed.rbegin(); it != executed.rend();) {
       const Stage& stage = *it->stage;
-      const auto end = std::find_if(it, executed_.rend(), [&](const StepRef& planned) { return planned.stage != &stage; });
+      const auto end = std::find_if(it, executed.rend(), [&](const StepRef& planned) { return planned.stage != &stage; });
       const std::vector<HostSteps> hosts = group_by_host({it, end});
       const auto run = [&](const HostSteps& host) {
         const auto connection = hosts_.connect(hosts_.topology.host(host.host));
@@ -212,7 +218,7 @@ class StageExecutor {
       const auto elapsed = std::chrono::duration_cast<milliseconds>(hosts_.clock.now() - started_at);
       {
         // A failed step may have changed something, so it is undone as well.
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         executed_.push_back(steps[i]);
       }
       if (!done) return record_failure(steps[i], done.error(), elapsed);
@@ -254,9 +260,9 @@ class StageExecutor {
   const HostPool& hosts_;
   const std::function<bool()>& should_stop_;
   const StepCallback& on_step_;
-  std::mutex mutex_;
-  std::vector<StepResult> outcomes_;  // guarded by mutex_
-  std::vector<StepRef> executed_;      // guarded by mutex_
+  Mutex mutex_;
+  std::vector<StepResult> outcomes_ GUARDED_BY(mutex_);
+  std::vector<StepRef> executed_ GUARDED_BY(mutex_);
   std::atomic<bool> failed_ = false;
 };
 
@@ -288,12 +294,12 @@ Result<std::vector<StepResult>> plan_stages(const HostPool& hosts, const Stages&
   std::vector<StepRef> steps;
   for (const Stage& stage : stages)
     std::ranges::move(step_refs(stage), std::back_inserter(steps));
-  std::mutex mutex;
+  Mutex mutex;  // guards `errors` and `found`
   std::map<std::string, Error> errors;
   std::map<std::string, std::vector<StepResult>> found;
   parallel_for_each(group_by_host(steps), hosts.concurrency, [&](const HostSteps& host) {
     auto host_results = check_steps(*hosts.connect(hosts.topology.host(host.host)), host.steps, hosts.clock);
-    const std::lock_guard lock(mutex);
+    const MutexLock lock(mutex);
     if (host_results) {
       std::ranges::reverse(*host_results);  // reversed: steps are removed from the end
       found[host.host] = *std::move(host_results);

@@ -9,6 +9,7 @@
 #include <boost/json.hpp>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/lower_case.h"
 #include "base/text/text.h"
 #include "net/grpc/http2_session.h"
@@ -120,7 +121,7 @@ class ProxyProbe {
 void HealthCheckTracker::record(const http::Request& request, SteadyTime now) {
   if (request.path() != "/readyz" || http::has_forwarded_header(request)) return;
   std::string address = peer_ip(request);
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   std::erase_if(last_check_at_, [now](const auto& entry) { return now - entry.second > kCheckRetention; });
   if (last_check_at_.size() < kMaxCheckers || last_check_at_.contains(address)) last_check_at_[std::move(address)] = now;
 }
@@ -128,7 +129,7 @@ void HealthCheckTracker::record(const http::Request& request, SteadyTime now) {
 HealthCheckTracker::RecentChecks HealthCheckTracker::checks_since(SteadyTime since, const http::Request& request) const {
   const std::string peer = peer_ip(request);
   RecentChecks checks;
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const auto& [address, last] : last_check_at_) {
     if (last >= since) checks = {.from_peer = checks.from_peer || address == peer, .from_any_address = true};
   }

@@ -11,11 +11,11 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "net/http/router.h"
 #include "server/service/context.h"
 
@@ -35,8 +35,8 @@ class HealthCheckTracker {
   RecentChecks checks_since(SteadyTime since, const http::Request& request) const;
 
  private:
-  mutable std::mutex mutex_;
-  std::map<std::string, SteadyTime> last_check_at_;
+  mutable Mutex mutex_;
+  std::map<std::string, SteadyTime> last_check_at_ GUARDED_BY(mutex_);
 };
 
 // The settings of the node that doctor needs.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "net/curl/client.h"
 #include "server/api/sso/errors.h"
@@ -61,7 +62,7 @@ bool requires_secret_in_body(const json::object& metadata) {
 OidcClient::OidcClient(OidcOptions options, const Clock& clock) : options_(std::move(options)), clock_(clock) {}
 
 Result<OidcClient::ProviderMetadata> OidcClient::get_metadata() {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   const SteadyTime now = clock_.now();
   if (now < retry_at_) return fail(last_error_);
   if (now < metadata_expires_at_) return metadata_;
@@ -91,7 +92,7 @@ std::unexpected<Error> OidcClient::mark_unavailable(Error error) {
 
 Result<std::string> OidcClient::get_jwks(bool force_refresh) {
   TRY(const ProviderMetadata metadata, get_metadata());
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   const SteadyTime now = clock_.now();
   const bool fetched_recently = jwks_fetched_at_ != SteadyTime{} && now < jwks_fetched_at_ + kMinJwksRefreshInterval;
   if (now < jwks_expires_at_ && (!force_refresh || fetched_recently)) return jwks_;
@@ -137,7 +138,7 @@ Result<json::object> OidcClient::exchange_code(const CodeExchangeRequest& exchan
   request.body = form;
   const auto response = fetch_json(options_, metadata.token_endpoint, std::move(request));
   if (!response && response.error().code != Code::unauthenticated) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return mark_unavailable(response.error());
   }
   TRY(const json::object tokens, response);

@@ -1,13 +1,13 @@
 // A client for the OpenID provider of single sign-on (OpenID Connect Core 1.0, authorization code with PKCE).
 #pragma once
 
-#include <mutex>
 #include <string>
 #include <string_view>
 
 #include <boost/json.hpp>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 
 namespace cc::api::sso {
@@ -43,20 +43,21 @@ class OidcClient {
   };
   Result<ProviderMetadata> get_metadata();
   Result<std::string> get_jwks(bool force_refresh);
-  // requires: mutex_ is held. Records that the provider has not responded: other requests fail immediately for a few
+  // Records that the provider has not responded: other requests fail immediately for a few
   // seconds.
-  std::unexpected<Error> mark_unavailable(Error error);
+  std::unexpected<Error> mark_unavailable(Error error) REQUIRES(mutex_);
   Result<boost::json::object> verify_id_token(std::string_view id_token, const std::string& nonce);
 
   const OidcOptions options_;
   const Clock& clock_;
-  std::mutex mutex_;
-  ProviderMetadata metadata_;      // guarded by mutex_, like all members below
-  SteadyTime metadata_expires_at_{};  // end of the cache time
-  Error last_error_{};
-  SteadyTime retry_at_{};
-  std::string jwks_;
-  SteadyTime jwks_expires_at_{}, jwks_fetched_at_{};
+  Mutex mutex_;
+  ProviderMetadata metadata_ GUARDED_BY(mutex_);
+  SteadyTime metadata_expires_at_ GUARDED_BY(mutex_){};  // end of the cache time
+  Error last_error_ GUARDED_BY(mutex_){};
+  SteadyTime retry_at_ GUARDED_BY(mutex_){};
+  std::string jwks_ GUARDED_BY(mutex_);
+  SteadyTime jwks_expires_at_ GUARDED_BY(mutex_){};
+  SteadyTime jwks_fetched_at_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace cc::api::sso

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/async/interruptible_sleep.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/backup/local_storage.h"
 #include "server/node/backup/archive_backup.h"
@@ -122,7 +123,7 @@ void BackupScheduler::run_refresh_loop(const std::stop_token& stop) {
 }
 
 BackupScheduler::Status BackupScheduler::status() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return status_;
 }
 
@@ -148,7 +149,7 @@ Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(c
     return last;
   };
   const auto best = std::ranges::find_if(backups, &backup::StoredBackup::is_verified);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (number >= applied_refresh_sequence_) {  // otherwise the other thread has a newer list
     applied_refresh_sequence_ = number;
     status_.last_success_at = latest([](const backup::StoredBackup& stored) { return std::optional(stored.manifest->created_at); });
@@ -164,7 +165,7 @@ Result<std::vector<backup::StoredBackup>> BackupScheduler::refresh_backup_list(c
 // Only a backup from after the restore shows that the copy has not replaced this cluster. If the clock of the copy is
 // ahead, earlier ones would not show it, and would only make the retention delete older ones.
 bool BackupScheduler::should_supersede_clone() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (newer_clone_timeline_.empty()) return false;
   if (std::exchange(reported_clone_timeline_, newer_clone_timeline_) != newer_clone_timeline_) {
     kBackupLog.warn("a copy of this cluster makes backups in the same storage; give it another backup.storage.path",
@@ -189,7 +190,7 @@ void BackupScheduler::trial_restore_if_due(const std::vector<backup::StoredBacku
   if (!result || !recorded) {
     kBackupLog.error("trial restore of a backup failed",
                      {{"file", latest->file.location()}, {"reason", result ? recorded.error() : result.error()}});
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++status_.failure_count;
     status_.last_restore_failure_at = clock_.wall_time();
     return;
@@ -246,7 +247,7 @@ Result<> BackupScheduler::create_and_verify(const StoragePtr& storage, const std
                                                     {"bytes", created.size_bytes},
                                                     {"took_ms", elapsed.count()}});
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     status_.last_duration = elapsed;
     ++status_.success_count;
   }
@@ -275,7 +276,7 @@ void BackupScheduler::run(const std::stop_token& stop) {
     if (stop.stop_requested()) return;
     const Timestamp now = clock_.wall_time();
     {
-      const std::lock_guard lock(mutex_);
+      const MutexLock lock(mutex_);
       status_.last_attempt_at = now;
     }
     if (const auto created = create_and_verify(*storage, stop); !created) {
@@ -283,7 +284,7 @@ void BackupScheduler::run(const std::stop_token& stop) {
       kBackupLog.error("a backup failed and will be retried",
                        {{"reason", created.error()}, {"after_s", retry.count() / 1000}});
       {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         ++status_.failure_count;
       }
       // The delay ends at the next scheduled time at the latest. The next iteration reports an error of the schedule.

@@ -3,7 +3,6 @@
 
 #include <atomic>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "server/backup/backup_catalog.h"
 #include "server/backup/storage.h"
@@ -67,11 +67,13 @@ class BackupScheduler {
   const Path state_file_;
   const Clock& clock_;
   std::string unverified_backup_name_;  // name of the latest backup, if its verification has failed; only for run()
-  mutable std::mutex mutex_;
-  Status status_;                                // guarded by mutex_
-  std::uint64_t applied_refresh_sequence_ = 0;             // guarded by mutex_
-  std::string newer_clone_timeline_, reported_clone_timeline_;  // ids of timelines; guarded by mutex_
-  Timestamp clone_restored_at_{};                         // when newer_clone_timeline_ began; guarded by mutex_
+  mutable Mutex mutex_;
+  Status status_ GUARDED_BY(mutex_);
+  std::uint64_t applied_refresh_sequence_ GUARDED_BY(mutex_) = 0;
+  // Ids of timelines.
+  std::string newer_clone_timeline_ GUARDED_BY(mutex_);
+  std::string reported_clone_timeline_ GUARDED_BY(mutex_);
+  Timestamp clone_restored_at_ GUARDED_BY(mutex_){};  // when newer_clone_timeline_ began
   std::atomic<std::uint64_t> refresh_sequence_ = 0;
   std::jthread refresh_thread_;
 };

@@ -1,13 +1,12 @@
 #include "server/node/backup/trial_restore.h"
 
-#include <condition_variable>
-#include <mutex>
 #include <optional>
 
 #include <fmt/format.h>
 
 #include "base/async/check_stop.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "net/http/client/client.h"
 #include "server/backup/scratch_directory.h"
 #include "server/node/backup/errors.h"
@@ -56,22 +55,22 @@ class StartupWaiter {
             .on_fatal_error = [this](const Error& error) { set_result(fail(error)); }};
   }
   Result<Revision> wait(const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
-    if (wakeup_.wait_for(lock, stop, kTrialRestoreTimeout, [&] { return outcome_.has_value(); })) return *outcome_;
+    MutexLock lock(mutex_);
+    if (wakeup_.wait_for(lock, stop, kTrialRestoreTimeout, [&]() REQUIRES(mutex_) { return outcome_.has_value(); })) return *outcome_;
     TRYV(check_not_stopped(stop));
     return fail(errors::TrialNodeNotReady{.minutes = kTrialRestoreTimeout.count()});
   }
 
  private:
   void set_result(Result<Revision> outcome) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!outcome_) outcome_ = std::move(outcome);
     wakeup_.notify_all();
   }
 
-  std::mutex mutex_;
-  std::condition_variable_any wakeup_;
-  std::optional<Result<Revision>> outcome_;  // guarded by mutex_
+  Mutex mutex_;
+  StoppableCondVar wakeup_;
+  std::optional<Result<Revision>> outcome_ GUARDED_BY(mutex_);
 };
 
 Result<> check_node_ready(std::uint16_t port) {

@@ -5,6 +5,7 @@
 #include <exception>
 #include <utility>
 
+#include "base/mutex.h"
 #include "server/node/logger.h"
 
 namespace cc::node {
@@ -38,9 +39,9 @@ void LeaderJobRunner::start() {
 void LeaderJobRunner::run(const Worker& worker) {
   ::pthread_setname_np(::pthread_self(), "cc-leader-job");
   consensus::Term last_run_term = 0;
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   for (;;) {
-    state_changed_.wait(lock, [&] { return stopping_ || (term_ != 0 && term_ != last_run_term); });
+    state_changed_.wait(lock, [&]() REQUIRES(mutex_) { return stopping_ || (term_ != 0 && term_ != last_run_term); });
     if (stopping_) return;
     last_run_term = term_;
     const std::stop_token stop = term_stop_source_.get_token();
@@ -57,7 +58,7 @@ void LeaderJobRunner::on_leadership_changed(bool is_leader, consensus::Term term
 void LeaderJobRunner::set_term(consensus::Term term) {
   std::stop_source before;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (term == term_) return;
     term_ = term;
     before = std::exchange(term_stop_source_, std::stop_source());
@@ -68,7 +69,7 @@ void LeaderJobRunner::set_term(consensus::Term term) {
 
 void LeaderJobRunner::stop() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   set_term(0);

@@ -8,14 +8,13 @@
 // the target refuses smaller terms.
 #pragma once
 
-#include <condition_variable>
 #include <functional>
 #include <list>
-#include <mutex>
 #include <stop_token>
 #include <string>
 #include <thread>
 
+#include "base/mutex.h"
 #include "store/consensus/log.h"
 
 namespace cc::node {
@@ -51,11 +50,11 @@ class LeaderJobRunner {
   void run(const Worker& worker);
   void set_term(consensus::Term term);
 
-  std::mutex mutex_;
-  std::condition_variable state_changed_;
-  consensus::Term term_ = 0;    // the term in which this node leads; 0 if it does not lead. Guarded by mutex_
-  std::stop_source term_stop_source_;  // for the jobs of term_; guarded by mutex_
-  bool stopping_ = false;       // guarded by mutex_
+  Mutex mutex_;
+  CondVar state_changed_;
+  consensus::Term term_ GUARDED_BY(mutex_) = 0;  // the term in which this node leads; 0 if it does not lead
+  std::stop_source term_stop_source_ GUARDED_BY(mutex_);  // for the jobs of term_
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::list<Worker> workers_;
 };
 

@@ -1,6 +1,5 @@
 #include "server/node/leader/leader_job_runner.h"
 
-#include <condition_variable>
 #include <latch>
 #include <memory>
 #include <stdexcept>
@@ -8,6 +7,8 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include "base/mutex.h"
 
 namespace cc::node {
 namespace {
@@ -20,27 +21,27 @@ using testing::IsEmpty;
 class EventRecorder {
  public:
   void write(std::string line) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     lines_.push_back(std::move(line));
     changed_.notify_all();
   }
   // Waits until there are `count` lines, and returns them.
   std::vector<std::string> wait_for_events(std::size_t count) {
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, std::chrono::minutes(1), [&] { return lines_.size() >= count; });
+    MutexLock lock(mutex_);
+    changed_.wait_for(lock, std::chrono::minutes(1), [&]() REQUIRES(mutex_) { return lines_.size() >= count; });
     return lines_;
   }
 
  private:
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<std::string> lines_;
+  Mutex mutex_;
+  CondVar changed_;
+  std::vector<std::string> lines_ GUARDED_BY(mutex_);
 };
 
 void wait_for_stop(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any stopped;
-  std::unique_lock lock(mutex);
+  Mutex mutex;  // only for the wait
+  StoppableCondVar stopped;
+  MutexLock lock(mutex);
   stopped.wait(lock, stop, [] { return false; });
 }
 

@@ -7,6 +7,7 @@
 #include "base/async/backoff.h"
 #include "base/async/interruptible_sleep.h"
 #include "base/log.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "base/system/host_port.h"
 #include "base/system/local_addresses.h"
@@ -133,7 +134,7 @@ void AlertSender::evaluate_rules(const std::stop_token& stop) {
 
 void AlertSender::enqueue(WebhookQueue& queue, const std::string& notification) {
   {
-    const std::lock_guard lock(queue.mutex);
+    const MutexLock lock(queue.mutex);
     if (queue.pending.size() == kMaxQueuedAlerts) {
       kAlertingLog.error("the queue of a webhook is full: discarded the oldest notification",
                          {{"webhook", notifications::url_origin(queue.url)}});
@@ -150,8 +151,8 @@ void AlertSender::send_queued(WebhookQueue& queue, const std::stop_token& stop) 
   while (true) {
     std::string notification;
     {
-      std::unique_lock lock(queue.mutex);
-      if (!queue.not_empty.wait(lock, stop, [&] { return !queue.pending.empty(); })) return;
+      MutexLock lock(queue.mutex);
+      if (!queue.not_empty.wait(lock, stop, [&]() REQUIRES(queue.mutex) { return !queue.pending.empty(); })) return;
       notification = std::move(queue.pending.front());
       queue.pending.pop_front();
     }

@@ -2,17 +2,16 @@
 // Prometheus.
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <thread>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "monitoring/alert_evaluator.h"
 #include "server/node/settings/settings.h"
 
@@ -38,9 +37,9 @@ class AlertSender {
   // the previous one.
   struct WebhookQueue {
     std::string url;
-    std::mutex mutex;
-    std::condition_variable_any not_empty;
-    std::deque<std::string> pending;  // guarded by mutex
+    Mutex mutex;
+    StoppableCondVar not_empty;
+    std::deque<std::string> pending GUARDED_BY(mutex);
     std::jthread thread;
   };
   void evaluate_rules(const std::stop_token& stop);

@@ -14,6 +14,7 @@
 #include <boost/asio/use_future.hpp>
 #include <fmt/format.h>
 
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "base/text/text.h"
 #include "model/roles.h"
@@ -176,7 +177,7 @@ void add_environments(monitoring::ExpositionBuilder& page, const MetricsSources&
   for (const auto& thread : sources.io_threads)
     thread->read_counts().merge_into(reads);
   {
-    const std::lock_guard lock(sources.node_stats.mutex);
+    const MutexLock lock(sources.node_stats.mutex);
     publishes = sources.node_stats.publishes_by_environment;
     deletes = sources.node_stats.deletes_by_environment;
   }

@@ -7,6 +7,7 @@
 #include <map>
 #include <sstream>
 
+#include "base/mutex.h"
 #include "base/system/file.h"
 
 namespace cc::node {
@@ -54,7 +55,7 @@ Totals collect_totals(const MetricsSources& sources, std::size_t watchers) {
     totals.latencies += sample;
   totals.commits = sources.node_stats.commit_latency.snapshot();
   {
-    const std::lock_guard lock(sources.node_stats.mutex);
+    const MutexLock lock(sources.node_stats.mutex);
     for (const auto& [environment, count] : sources.node_stats.publishes_by_environment)
       totals.publishes += count;
   }

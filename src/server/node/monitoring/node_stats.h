@@ -4,9 +4,9 @@
 #include <atomic>
 #include <cstdint>
 #include <map>
-#include <mutex>
 #include <string>
 
+#include "base/mutex.h"
 #include "monitoring/histogram.h"
 
 namespace cc::node {
@@ -17,8 +17,10 @@ struct NodeStats {
   std::atomic<std::uint64_t> index_lag{1};      // server/node/index_updater.h; not known to be 0 at first
   std::atomic<bool> ldap_check_failing{false};  // server/node/leader/ldap_user_sync.h
 
-  std::mutex mutex;
-  std::map<std::string, std::uint64_t> publishes_by_environment, deletes_by_environment;  // by environment; guarded by mutex
+  Mutex mutex;
+  // By environment.
+  std::map<std::string, std::uint64_t> publishes_by_environment GUARDED_BY(mutex);
+  std::map<std::string, std::uint64_t> deletes_by_environment GUARDED_BY(mutex);
 };
 
 }  // namespace cc::node

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/mutex.h"
 #include "server/service/instances/instance_codec.h"
 #include "server/service/cluster/fan_out.h"
 #include "store/consensus/wire.h"
@@ -11,7 +12,7 @@ namespace cc::service {
 
 void KeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
   now = std::chrono::floor<std::chrono::seconds>(now);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (const auto it = last_used_.find(key_id); it != last_used_.end()) {
     it->second = now;
     return;
@@ -25,7 +26,7 @@ void KeyUsageTracker::record_use(std::string_view key_id, Timestamp now) {
 }
 
 Timestamp KeyUsageTracker::last_used_at(std::string_view key_id) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto it = last_used_.find(key_id);
   return it == last_used_.end() ? Timestamp{} : it->second;
 }

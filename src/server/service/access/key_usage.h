@@ -5,12 +5,12 @@
 #include <chrono>
 #include <cstddef>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 
 namespace cc::peer {
 class KeyUsesQuery;
@@ -33,9 +33,9 @@ class KeyUsageTracker {
  private:
   static constexpr std::size_t kMinSweepThreshold = 4096;
 
-  mutable std::mutex mutex_;
-  std::map<std::string, Timestamp, std::less<>> last_used_;  // guarded by mutex_
-  std::size_t sweep_threshold_ = kMinSweepThreshold;               // the size at which old uses are removed; guarded by mutex_
+  mutable Mutex mutex_;
+  std::map<std::string, Timestamp, std::less<>> last_used_ GUARDED_BY(mutex_);
+  std::size_t sweep_threshold_ GUARDED_BY(mutex_) = kMinSweepThreshold;  // the size at which old uses are removed
 };
 
 // For each of the access keys, the last use that a node has in its memory; Wall{} for none. It blocks.

@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/mutex.h"
 #include "server/identity/ip_address.h"
 #include "server/service/access/errors.h"
 #include "server/service/errors.h"
@@ -21,7 +22,7 @@ constexpr int kMaxLoginsPerBatch = 1000;  // without a hash, they take about as 
 void LoginQueue::enqueue(Attempt attempt) {
   std::vector<Attempt> displaced;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Lane& lane = find_or_add_lane(attempt);
     set_lane_bytes(lane, lane.memory_bytes + attempt.memory_bytes);
     lane.attempt_ids.push_back(++sequence_);
@@ -40,7 +41,7 @@ void LoginQueue::enqueue(Attempt attempt) {
 // Each turn is a task of its own, so that other work gets the threads in between.
 void LoginQueue::run_next_lane() {
   drop_expired();
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   if (!has_ready_lane()) {
     --active_task_count_;
     return;
@@ -68,7 +69,7 @@ void LoginQueue::run_next_lane() {
 
 // A suspicious line may get no turn for a long time.
 void LoginQueue::drop_expired() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   while (!attempts_by_id_.empty() && attempts_by_id_.begin()->second.attempt.deadline.is_expired()) {
     Attempt attempt = take_attempt(attempts_by_id_.begin()->first);
     lock.unlock();

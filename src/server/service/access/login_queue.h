@@ -14,7 +14,6 @@
 #include <deque>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,6 +22,7 @@
 
 #include "base/async/deadline.h"
 #include "base/async/task.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "server/identity/lockout.h"
 
@@ -66,28 +66,30 @@ class LoginQueue {
   void run_next_lane();
   void drop_expired();
 
-  // These require the lock.
-  Lane& find_or_add_lane(const Attempt& attempt);
-  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) { return lane.isp_network.empty() ? ready_known_lanes_ : ready_new_lanes_; }
-  bool has_ready_lane() const { return !ready_known_lanes_.empty() || !ready_new_lanes_.empty(); }
-  void mark_ready(Lane& lane);
-  void set_lane_bytes(Lane& lane, std::size_t bytes);
-  Attempt take_attempt(std::uint64_t attempt_id);
-  void remove_lane(Lane& lane);
+  Lane& find_or_add_lane(const Attempt& attempt) REQUIRES(mutex_);
+  std::map<Rank, Lane*>& ready_lanes(const Lane& lane) REQUIRES(mutex_) { return lane.isp_network.empty() ? ready_known_lanes_ : ready_new_lanes_; }
+  bool has_ready_lane() const REQUIRES(mutex_) { return !ready_known_lanes_.empty() || !ready_new_lanes_.empty(); }
+  void mark_ready(Lane& lane) REQUIRES(mutex_);
+  void set_lane_bytes(Lane& lane, std::size_t bytes) REQUIRES(mutex_);
+  Attempt take_attempt(std::uint64_t attempt_id) REQUIRES(mutex_);
+  void remove_lane(Lane& lane) REQUIRES(mutex_);
 
   identity::Lockout& lockout_;
   const boost::asio::any_io_executor workers_;
   const std::size_t thread_count_, max_bytes_;
 
-  std::mutex mutex_;                          // guards all that follows
-  std::uint64_t sequence_ = 0;                // numbers logins and turns
-  std::map<std::uint64_t, QueuedAttempt> attempts_by_id_;  // the oldest first
-  std::map<std::string, Lane> lanes_;         // those with logins or a running turn
-  std::map<std::string, std::size_t> lanes_per_isp_;
-  std::map<Rank, Lane*> ready_known_lanes_, ready_new_lanes_;           // lines that wait for a turn
-  std::map<std::pair<std::size_t, Rank>, Lane*> lanes_by_bytes_;  // lines with logins
-  std::size_t queued_bytes_ = 0, active_task_count_ = 0;                       // turns that are posted or run
-  bool last_was_known_ = false;
+  Mutex mutex_;
+  std::uint64_t sequence_ GUARDED_BY(mutex_) = 0;  // numbers logins and turns
+  std::map<std::uint64_t, QueuedAttempt> attempts_by_id_ GUARDED_BY(mutex_);  // the oldest first
+  std::map<std::string, Lane> lanes_ GUARDED_BY(mutex_);  // those with logins or a running turn
+  std::map<std::string, std::size_t> lanes_per_isp_ GUARDED_BY(mutex_);
+  // Lines that wait for a turn.
+  std::map<Rank, Lane*> ready_known_lanes_ GUARDED_BY(mutex_);
+  std::map<Rank, Lane*> ready_new_lanes_ GUARDED_BY(mutex_);
+  std::map<std::pair<std::size_t, Rank>, Lane*> lanes_by_bytes_ GUARDED_BY(mutex_);  // lines with logins
+  std::size_t queued_bytes_ GUARDED_BY(mutex_) = 0;
+  std::size_t active_task_count_ GUARDED_BY(mutex_) = 0;  // turns that are posted or run
+  bool last_was_known_ GUARDED_BY(mutex_) = false;
 };
 
 // An estimate for LoginQueue::Attempt::bytes.

@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "base/mutex.h"
 #include "server/identity/ip_address.h"
 #include "server/service/access/errors.h"
 
@@ -61,7 +62,7 @@ RateLimiterPtr RateLimiterRegistry::ip_limiter(std::string_view ip) {
 
 RateLimiterPtr RateLimiterRegistry::find_or_create(std::string name, std::uint64_t requests_per_second, std::string_view setting_name) {
   if (requests_per_second == 0) return nullptr;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (limiters_.size() >= sweep_threshold_) {
     const SteadyTime now = clock_.now();
     std::erase_if(limiters_, [&](const auto& entry) { return entry.second.use_count() == 1 && entry.second->is_idle(now); });
@@ -75,7 +76,7 @@ RateLimiterPtr RateLimiterRegistry::find_or_create(std::string name, std::uint64
 void RateLimiterRegistry::add_remote_requests(const std::string& name, std::uint64_t count, SteadyTime since) {
   RateLimiterPtr limiter;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto it = limiters_.find(name);
     if (it == limiters_.end()) return;
     limiter = it->second;
@@ -86,7 +87,7 @@ void RateLimiterRegistry::add_remote_requests(const std::string& name, std::uint
 void RateLimiterRegistry::for_each(const std::function<void(const std::string&, RateLimiter&)>& visitor) {
   std::vector<std::pair<std::string, RateLimiterPtr>> snapshot;
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     snapshot.assign(limiters_.begin(), limiters_.end());
   }
   for (const auto& [name, limiter] : snapshot)

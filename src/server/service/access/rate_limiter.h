@@ -9,12 +9,12 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 
 namespace cc::service {
@@ -68,9 +68,9 @@ class RateLimiterRegistry {
 
   Limits limits_;
   const Clock& clock_;
-  std::mutex mutex_;
-  std::unordered_map<std::string, RateLimiterPtr> limiters_;  // guarded by mutex_
-  std::size_t sweep_threshold_ = 1024;                           // guarded by mutex_
+  Mutex mutex_;
+  std::unordered_map<std::string, RateLimiterPtr> limiters_ GUARDED_BY(mutex_);
+  std::size_t sweep_threshold_ GUARDED_BY(mutex_) = 1024;
 };
 
 }  // namespace cc::service

@@ -12,6 +12,7 @@
 #include "base/crypto/crypto.h"
 #include "base/little_endian.h"
 #include "base/log.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "server/service/cluster/errors.h"
 #include "store/proto/command.pb.h"
@@ -90,7 +91,7 @@ AuditJournal::AuditJournal(Path directory, consensus::Log& log, const Clock& clo
 
 AuditJournal::~AuditJournal() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
     open_file_.clear();
   }
@@ -121,7 +122,6 @@ void AuditJournal::load_file(const std::string& file) {
                    {{"file", (directory_ / file).string()}, {"bytes", rest.size()}});
 }
 
-// requires: the lock, or no thread yet
 void AuditJournal::enqueue(Frame frame) {
   if (frame.record_count == 0) return;
   frame.enqueued_at = clock_.now();
@@ -130,7 +130,7 @@ void AuditJournal::enqueue(Frame frame) {
 }
 
 Result<> AuditJournal::append(std::span<const JournalRecord> records, FailurePolicy failure_policy) {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   const bool is_new = needs_new_file_;
   if (is_new) {
     // The random part keeps the state from mistaking it for a file of an earlier data folder.
@@ -168,25 +168,25 @@ Result<> AuditJournal::append(std::span<const JournalRecord> records, FailurePol
 }
 
 AuditJournal::Backlog AuditJournal::backlog() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (frames_.empty()) return {};
   return {.record_count = record_count_, .age = clock_.now() - frames_.front().enqueued_at};
 }
 
 void AuditJournal::wait_until_drained(std::chrono::milliseconds timeout) {
-  std::unique_lock lock(mutex_);
-  changed_.wait_for(lock, timeout, [this] { return frames_.empty() || proposal_failed_; });
+  MutexLock lock(mutex_);
+  changed_.wait_for(lock, timeout, [this]() REQUIRES(mutex_) { return frames_.empty() || proposal_failed_; });
 }
 
-// Whether the log has all that the oldest file will ever have. requires: the lock
+// Whether the log has all that the oldest file will ever have.
 bool AuditJournal::has_finished_file() const {
   return !files_.empty() && files_.front() != open_file_ && (frames_.empty() || frames_.front().file_name != files_.front());
 }
 
 void AuditJournal::run_proposer() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   for (;;) {
-    changed_.wait(lock, [this] { return stopping_ || !frames_.empty() || has_finished_file(); });
+    changed_.wait(lock, [this]() REQUIRES(mutex_) { return stopping_ || !frames_.empty() || has_finished_file(); });
     if (has_finished_file()) {
       const Path file = directory_ / files_.front();
       files_.pop_front();
@@ -218,7 +218,7 @@ void AuditJournal::run_proposer() {
       if (proposed) break;
       if (!failed_before) kJournalLog.warn("audit records wait in the journal; retrying", {{"reason", proposed.error()}});
       changed_.notify_all();
-      if (changed_.wait_for(lock, kProposalRetryDelay, [this] { return stopping_; })) return;
+      if (changed_.wait_for(lock, kProposalRetryDelay, [this]() REQUIRES(mutex_) { return stopping_; })) return;
     }
     frames_.erase(frames_.begin(), frames_.begin() + static_cast<std::ptrdiff_t>(frames));
     record_count_ -= records;

@@ -6,15 +6,14 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <deque>
-#include <mutex>
 #include <span>
 #include <string>
 #include <thread>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/system/file.h"
 #include "model/types.h"
@@ -54,9 +53,9 @@ class AuditJournal {
     SteadyTime enqueued_at{};
   };
 
-  void load_file(const std::string& file);
-  void enqueue(Frame frame);
-  bool has_finished_file() const;
+  void load_file(const std::string& file) REQUIRES(mutex_);
+  void enqueue(Frame frame) REQUIRES(mutex_);
+  bool has_finished_file() const REQUIRES(mutex_);
   void run_proposer();
   Result<> propose(const std::string& command);
 
@@ -66,15 +65,14 @@ class AuditJournal {
   // Used only by append():
   std::uint64_t last_file_number_ = 0, last_record_number_ = 0, bytes_ = 0;
   bool needs_new_file_ = true;
-  // Guarded by mutex_:
-  mutable std::mutex mutex_;
-  std::condition_variable changed_;
-  std::deque<std::string> files_;  // names, oldest first
-  std::string open_file_;          // gets more records
-  std::deque<Frame> frames_;
-  std::uint64_t record_count_ = 0;  // in frames_
-  bool proposal_failed_ = false;       // the last proposal has failed
-  bool stopping_ = false;
+  mutable Mutex mutex_;
+  CondVar changed_;
+  std::deque<std::string> files_ GUARDED_BY(mutex_);  // names, oldest first
+  std::string open_file_ GUARDED_BY(mutex_);  // gets more records
+  std::deque<Frame> frames_ GUARDED_BY(mutex_);
+  std::uint64_t record_count_ GUARDED_BY(mutex_) = 0;  // in frames_
+  bool proposal_failed_ GUARDED_BY(mutex_) = false;  // the last proposal has failed
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/log.h"
+#include "base/mutex.h"
 #include "base/text/text.h"
 #include "model/workload_rule.h"
 #include "server/identity/ip_address.h"
@@ -88,7 +89,7 @@ AuditWriter::AuditWriter(Path directory, consensus::Log& log, const Clock& clock
 
 AuditWriter::~AuditWriter() {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   changed_.notify_all();
@@ -100,7 +101,7 @@ void AuditWriter::record(AuditRecord record, std::string owner, std::string forw
   record.message = sanitize_audit_text(record.message);
   if (owner.empty()) owner = record.actor;
   JournalRecord entry{.record = std::move(record), .owner = std::move(owner), .forwarded_by = std::move(forwarded_by)};
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (successes_.empty() && rejections_.records.empty()) changed_.notify_all();
   if (entry.record.action == AuditAction::login) ++stats_.logins_by_outcome[entry.record.outcome];
   if (entry.record.outcome == to_string(Code::permission_denied)) ++stats_.denial_count;
@@ -117,11 +118,11 @@ void AuditWriter::record_durably(const JournalRecord& prototype, const std::vect
   for (const SecretReveal& reveal : reveals)
     dedup_keys.push_back(success_dedup_key(prototype, reveal.target, reveal.release_number));
 
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   Result<> admitted;
   if (is_disk_stalled()) {
     admitted = fail(errors::AuditDiskFails{});
-  } else if (!std::ranges::all_of(dedup_keys, [&](const Hash128& key) { return recent_records_.contains(key); })) {
+  } else if (!std::ranges::all_of(dedup_keys, [&](const Hash128& key) REQUIRES(mutex_) { return recent_records_.contains(key); })) {
     admitted = check_budget_locked(prototype.owner);
   }
   if (admitted) {
@@ -168,7 +169,7 @@ void AuditWriter::add_success(const Hash128& dedup_key, const std::string& owner
 // Moves the records that count repeats to `successes_`: all, or those whose time has ended.
 void AuditWriter::flush_repeats(bool force) {
   const SteadyTime now = clock_.now();
-  const auto take = [&](std::unique_ptr<JournalRecord>& repeats) {
+  const auto take = [&](std::unique_ptr<JournalRecord>& repeats) REQUIRES(mutex_) {
     owner_budgets_.consume(repeats->owner, 1, now);
     successes_.push_back(std::move(*repeats));
     repeats.reset();
@@ -249,18 +250,18 @@ Result<> AuditWriter::check_budget_locked(const std::string& owner) const {
 }
 
 Result<> AuditWriter::check_budget(const std::string& owner) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return check_budget_locked(owner);
 }
 
 void AuditWriter::charge_budget(const std::string& owner, std::uint64_t record_count) {
   if (record_count == 0) return;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   owner_budgets_.consume(owner, record_count, clock_.now());
 }
 
 AuditWriter::Stats AuditWriter::stats() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return stats_;
 }
 
@@ -270,30 +271,30 @@ bool AuditWriter::is_disk_stalled() const {
 
 AuditWriter::Status AuditWriter::status() const {
   const AuditJournal::Backlog backlog = journal_.backlog();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return {.backlog_records = backlog.record_count,
           .is_disk_failing = write_failed_ || is_disk_stalled(),
           .is_log_lagging = backlog.record_count >= limits_.max_backlog_records || backlog.age > kLogLagThreshold};
 }
 
 void AuditWriter::flush() {
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   const std::uint64_t ticket = ++flushes_requested_;
   changed_.notify_all();
-  if (!changed_.wait_for(lock, kFlushTimeout, [&] { return flushes_completed_ >= ticket; })) return;
+  if (!changed_.wait_for(lock, kFlushTimeout, [&]() REQUIRES(mutex_) { return flushes_completed_ >= ticket; })) return;
   lock.unlock();
   journal_.wait_until_drained(kFlushTimeout);
 }
 
 void AuditWriter::run() {
-  std::unique_lock lock(mutex_);
-  const auto should_flush = [this] { return stopping_ || flushes_requested_ > flushes_completed_; };
-  const auto is_urgent = [&] { return should_flush() || !pending_callbacks_.empty(); };
-  const auto has_buffered = [this] { return !successes_.empty() || !rejections_.records.empty(); };
+  MutexLock lock(mutex_);
+  const auto should_flush = [this]() REQUIRES(mutex_) { return stopping_ || flushes_requested_ > flushes_completed_; };
+  const auto is_urgent = [&]() REQUIRES(mutex_) { return should_flush() || !pending_callbacks_.empty(); };
+  const auto has_buffered = [this]() REQUIRES(mutex_) { return !successes_.empty() || !rejections_.records.empty(); };
   SteadyTime due = SteadyTime::clock::now() + limits_.flush_interval;
   for (bool is_last = false; !is_last;) {
     if (!has_buffered()) {
-      changed_.wait_for(lock, kIdleCheck, [&] { return is_urgent() || has_buffered(); });
+      changed_.wait_for(lock, kIdleCheck, [&]() REQUIRES(mutex_) { return is_urgent() || has_buffered(); });
       due = SteadyTime::clock::now() + limits_.flush_interval;
     }
     if (has_buffered()) changed_.wait_until(lock, due, is_urgent);
@@ -308,23 +309,23 @@ void AuditWriter::run() {
       if (force || journal_.backlog().record_count <= limits_.max_backlog_records / 10) take_rejections(records);
       due = SteadyTime::clock::now() + limits_.flush_interval;
     }
-    if (!records.empty() || !pending_callbacks_.empty() || write_failed_) write(lock, records);
+    if (!records.empty() || !pending_callbacks_.empty() || write_failed_) write(records);
     if (std::exchange(flushes_completed_, served) != served) changed_.notify_all();
   }
 }
 
-// Writes these and `reveals_`, and answers the requests that wait.
-void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& records) {
+// Writes these and `reveals_`, and answers the requests that wait. Releases the mutex during both.
+void AuditWriter::write(const std::vector<JournalRecord>& records) {
   using enum AuditJournal::FailurePolicy;
   const std::vector<JournalRecord> reveals = std::exchange(reveals_, {});
   std::vector<DoneCallback> waiting = std::exchange(pending_callbacks_, {});
   const bool tests_disk = write_failed_ && reveals.empty();
   writing_since_ = SteadyTime::clock::now();
-  lock.unlock();
+  mutex_.unlock();
   Result<> written;
   if (!records.empty() || tests_disk) written = journal_.append(records, propose_from_memory);
   if (!reveals.empty()) written = journal_.append(reveals, drop);
-  lock.lock();
+  mutex_.lock();
   writing_since_.reset();
   if (!written && !write_failed_)
     kLog.error("cannot write the audit journal; users get no secrets", {{"reason", written.error()}});
@@ -338,10 +339,10 @@ void AuditWriter::write(std::unique_lock<std::mutex>& lock, const std::vector<Jo
     recent_records_.clear();
     expiry_queue_.clear();
   }
-  lock.unlock();
+  mutex_.unlock();
   for (DoneCallback& on_done : waiting)
     on_done(written ? Result<>() : Result<>(fail(errors::AuditDiskFails{})));
-  lock.lock();
+  mutex_.lock();
 }
 
 std::string audit_budget_key(const RequestContext& ctx, bool is_emergency) {

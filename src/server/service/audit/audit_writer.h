@@ -13,13 +13,11 @@
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,6 +28,7 @@
 
 #include "base/clock.h"
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/system/file.h"
 #include "model/audit_action.h"
@@ -98,37 +97,38 @@ class AuditWriter {
     std::uint64_t dropped_count = 0, dropped_anonymous_count = 0;
   };
 
-  // These require the lock.
-  void add_rejection(JournalRecord rejection);
+  void add_rejection(JournalRecord rejection) REQUIRES(mutex_);
   void add_success(const Hash128& dedup_key, const std::string& owner, const std::function<JournalRecord()>& make_record,
-                   std::vector<JournalRecord>& out);
-  void flush_repeats(bool force);
-  void take_rejections(std::vector<JournalRecord>& out);
-  Result<> check_budget_locked(const std::string& owner) const;
-  bool is_disk_stalled() const;
-  void write(std::unique_lock<std::mutex>& lock, const std::vector<JournalRecord>& records);
+                   std::vector<JournalRecord>& out) REQUIRES(mutex_);
+  void flush_repeats(bool force) REQUIRES(mutex_);
+  void take_rejections(std::vector<JournalRecord>& out) REQUIRES(mutex_);
+  Result<> check_budget_locked(const std::string& owner) const REQUIRES(mutex_);
+  bool is_disk_stalled() const REQUIRES(mutex_);
+  void write(const std::vector<JournalRecord>& records) REQUIRES(mutex_);
 
   void run();
 
   const Clock& clock_;
   const AuditLimits limits_;
   AuditJournal journal_;
-  // Guarded by mutex_:
-  mutable std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<JournalRecord> reveals_;
-  std::vector<DoneCallback> pending_callbacks_;             // for `reveals_`, and for those that are being written
-  std::vector<JournalRecord> successes_;  // for which no request waits
-  RejectionBatch rejections_;
+  mutable Mutex mutex_;
+  CondVar changed_;
+  std::vector<JournalRecord> reveals_ GUARDED_BY(mutex_);
+  std::vector<DoneCallback> pending_callbacks_ GUARDED_BY(mutex_);  // for `reveals_`, and for those that are being written
+  std::vector<JournalRecord> successes_ GUARDED_BY(mutex_);  // for which no request waits
+  RejectionBatch rejections_ GUARDED_BY(mutex_);
   // The recent successes, each with the record that counts its repeats, or null; and when they expire, in order.
-  std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_records_;
-  std::deque<std::pair<SteadyTime, Hash128>> expiry_queue_;
-  TokenBuckets owner_budgets_, repeat_budgets_;
-  Stats stats_;
-  std::optional<SteadyTime> writing_since_;
-  bool write_failed_ = false;
-  std::uint64_t flushes_requested_ = 0, flushes_completed_ = 0;  // numbers of calls of flush()
-  bool stopping_ = false;
+  std::unordered_map<Hash128, std::unique_ptr<JournalRecord>, Hash128::Hasher> recent_records_ GUARDED_BY(mutex_);
+  std::deque<std::pair<SteadyTime, Hash128>> expiry_queue_ GUARDED_BY(mutex_);
+  TokenBuckets owner_budgets_ GUARDED_BY(mutex_);
+  TokenBuckets repeat_budgets_ GUARDED_BY(mutex_);
+  Stats stats_ GUARDED_BY(mutex_);
+  std::optional<SteadyTime> writing_since_ GUARDED_BY(mutex_);
+  bool write_failed_ GUARDED_BY(mutex_) = false;
+  // Numbers of calls of flush().
+  std::uint64_t flushes_requested_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t flushes_completed_ GUARDED_BY(mutex_) = 0;
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };
 

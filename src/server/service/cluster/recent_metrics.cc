@@ -2,16 +2,18 @@
 
 #include <algorithm>
 
+#include "base/mutex.h"
+
 namespace cc::service {
 
 void RecentMetrics::add(Timestamp now, const Sample& sample) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   ring_.at(sample_count_++ % kMaxSamples) = sample;
   last_sample_at_ = now;
 }
 
 RecentMetrics::Window RecentMetrics::latest_window(std::size_t max_samples) const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const std::size_t count = std::min({max_samples, sample_count_, kMaxSamples});
   Window recent{.start = last_sample_at_ - kSampleInterval * (count == 0 ? 0 : count - 1), .samples = {}};
   recent.samples.reserve(count);

@@ -4,10 +4,10 @@
 #include <array>
 #include <chrono>
 #include <cstddef>
-#include <mutex>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/mutex.h"
 #include "contract/cluster/metrics.h"
 
 namespace cc::service {
@@ -31,10 +31,10 @@ class RecentMetrics {
   Window latest_window(std::size_t max_samples) const;
 
  private:
-  mutable std::mutex mutex_;
-  std::array<Sample, kMaxSamples> ring_{};  // guarded by mutex_, like all members below
-  std::size_t sample_count_ = 0;            // number of samples that were added
-  Timestamp last_sample_at_{};
+  mutable Mutex mutex_;
+  std::array<Sample, kMaxSamples> ring_ GUARDED_BY(mutex_){};
+  std::size_t sample_count_ GUARDED_BY(mutex_) = 0;  // number of samples that were added
+  Timestamp last_sample_at_ GUARDED_BY(mutex_){};
 };
 
 }  // namespace cc::service

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include <boost/intrusive/set.hpp>
 #include <fmt/format.h>
 
+#include "base/mutex.h"
 #include "server/service/checks/client_language.h"
 
 namespace cc::service {
@@ -91,7 +91,6 @@ struct InstanceRegistry::Entry::Owner {
   std::shared_ptr<const ClientTraits> traits;  // those of its last request, for sharing
 };
 
-// All functions require that `mutex` is held.
 struct InstanceRegistry::Table {
   struct GetRecordKey {
     using type = std::string;
@@ -100,33 +99,34 @@ struct InstanceRegistry::Table {
 
   explicit Table(std::size_t limit) : max_records(limit) {}
 
-  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, RequestStamp now);
-  Entry& add(std::string record_key, const std::string& owner_name, RequestStamp now);
-  bool has_capacity(std::string_view owner_name) const;
-  void mark_seen(Entry& entry, Timestamp now);
-  void evict(Entry& entry);
-  DeliveredContentPtr intern(const DeliveredContent& content);
-  void set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now);
-  void record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now);
+  Entry& touch(std::string record_key, const InstanceDescriptor& descriptor, RecordDetail detail, RequestStamp now) REQUIRES(mutex);
+  Entry& add(std::string record_key, const std::string& owner_name, RequestStamp now) REQUIRES(mutex);
+  bool has_capacity(std::string_view owner_name) const REQUIRES(mutex);
+  void mark_seen(Entry& entry, Timestamp now) REQUIRES(mutex);
+  void evict(Entry& entry) REQUIRES(mutex);
+  DeliveredContentPtr intern(const DeliveredContent& content) REQUIRES(mutex);
+  void set_current_content(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
+  void record_notified(InstanceRecord& record, const DeliveredContent& content, Timestamp now) REQUIRES(mutex);
   void record_claimed_content(InstanceRecord& record, const view::PackedRelease& release, const PollRequest& poll,
-                          bool is_certain, Timestamp now);
-  void mark_changed(std::string_view address, Timestamp now);
+                          bool is_certain, Timestamp now) REQUIRES(mutex);
+  void mark_changed(std::string_view address, Timestamp now) REQUIRES(mutex);
 
   const std::size_t max_records;
-  std::mutex mutex;
-  Timestamp started_at{}, warm_up_ends_at{};
-  std::size_t evicted = 0;  // entries that live only for their holds
+  Mutex mutex;
+  Timestamp started_at GUARDED_BY(mutex){};
+  Timestamp warm_up_ends_at GUARDED_BY(mutex){};
+  std::size_t evicted GUARDED_BY(mutex) = 0;  // entries that live only for their holds
   // It owns the entries.
   intrusive::set<Entry, intrusive::member_hook<Entry, decltype(Entry::by_key), &Entry::by_key>,
                  intrusive::key_of_value<GetRecordKey>>
-      entries;
+      entries GUARDED_BY(mutex);
   // Those without a hold, least recently seen first.
-  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle;
-  std::map<std::string, Entry::Owner, std::less<>> owners;
-  std::set<std::pair<std::size_t, std::string_view>> shares;                    // number of entries, and their owner
-  std::array<DeliveredContentPtr, 256> contents;                                     // recent ones, for sharing
-  std::map<std::string, Timestamp, std::less<>> changed;                             // by key
-  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes;  // last seen, by application_prefix()
+  intrusive::list<Entry, intrusive::member_hook<Entry, intrusive::list_member_hook<>, &Entry::by_age>> idle GUARDED_BY(mutex);
+  std::map<std::string, Entry::Owner, std::less<>> owners GUARDED_BY(mutex);
+  std::set<std::pair<std::size_t, std::string_view>> shares GUARDED_BY(mutex);  // number of entries, and their owner
+  std::array<DeliveredContentPtr, 256> contents GUARDED_BY(mutex);  // recent ones, for sharing
+  std::map<std::string, Timestamp, std::less<>> changed GUARDED_BY(mutex);  // by key
+  std::map<std::string, std::map<ClientLanguage, Timestamp>, std::less<>> runtimes GUARDED_BY(mutex);  // last seen, by application_prefix()
 };
 
 InstanceRegistry::Entry& InstanceRegistry::Table::add(std::string record_key, const std::string& owner_name, RequestStamp now) {
@@ -294,18 +294,18 @@ InstanceRegistry::~InstanceRegistry() {
 }
 
 void InstanceRegistry::start(Timestamp now, bool has_served_before) {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   table_->started_at = now;
   if (has_served_before) table_->warm_up_ends_at = now + kWarmUpPeriod;
 }
 
 Timestamp InstanceRegistry::started_at() const {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   return table_->started_at;
 }
 
 bool InstanceRegistry::is_warming_up(Timestamp now) const {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   // The first comparison is for a clock that was set back.
   return now >= table_->started_at - kWarmUpPeriod && now < table_->warm_up_ends_at;
 }
@@ -313,7 +313,7 @@ bool InstanceRegistry::is_warming_up(Timestamp now) const {
 void InstanceRegistry::record_read(const InstanceDescriptor& descriptor, std::string_view address, const DeliveredContent& content, bool is_cold_read,
                           RequestStamp stamp) {
   std::string record_key = descriptor_record_key(address, descriptor);
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   Entry& entry = table_->touch(std::move(record_key), descriptor, RecordDetail::full, stamp);
   InstanceRecord& record = entry.record;
   if (!is_cold_read) {
@@ -346,7 +346,7 @@ InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor&
   const bool is_wait = poll.kind == Kind::subscription || (poll.kind == Kind::long_poll && !is_start);
   std::string record_key = descriptor_record_key(release != nullptr ? release->address() : kAnyDirectory, descriptor);
 
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   if (!table_->has_capacity(descriptor.quota_owner.id())) return {};
   Entry& entry = table_->touch(std::move(record_key), descriptor,
                                is_partial(descriptor.instance) ? RecordDetail::without_labels : RecordDetail::full, stamp);
@@ -368,7 +368,7 @@ InstanceRegistry::Handle InstanceRegistry::record_poll(const InstanceDescriptor&
 void InstanceRegistry::record_report(const InstanceDescriptor& descriptor, const view::PackedRelease& release, ReportedApplyState report,
                             Revision revision, const std::string& reason, RequestStamp stamp) {
   std::string record_key = descriptor_record_key(release.address(), descriptor);
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   InstanceRecord& record = table_->touch(std::move(record_key), descriptor, RecordDetail::report_only, stamp).record;
   record.last_alive_at = stamp.time;
   InstanceReports reports = record.reports ? *record.reports : InstanceReports{};
@@ -411,21 +411,21 @@ std::string_view InstanceRegistry::config_address(Handle handle) {
 }
 
 void InstanceRegistry::record_delivery(Handle handle, const view::PackedRelease& release, Timestamp now) {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   record.has_read = true;
   table_->set_current_content(record, resolve_delivered_content(release, record.identity), now);
 }
 
 void InstanceRegistry::record_notification(Handle handle, const view::PackedRelease& release, Timestamp now) {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   InstanceRecord& record = handle.entry->record;
   const DeliveredContent content = resolve_delivered_content(release, record.identity);
   if (!record.current_content || !is_same_delivery(*record.current_content, content)) table_->record_notified(record, content, now);
 }
 
 std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle handle, bool include_initial_content) const {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
   if (!record.notified_content || !(include_initial_content || record.current_content || record.previous_content)) return std::nullopt;
   return record.notified_at;
@@ -433,7 +433,7 @@ std::optional<Timestamp> InstanceRegistry::notification_unread_since(Handle hand
 
 std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, const view::PackedRelease& release, Timestamp now) {
   if (release.gray_releases() == nullptr) return std::nullopt;
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   const InstanceRecord& record = handle.entry->record;
   if (!release.gray_releases()->is_initial_canary(record.identity)) return std::nullopt;
   if (handle.entry->canary) return handle.entry->canary->since;
@@ -447,7 +447,7 @@ std::optional<Timestamp> InstanceRegistry::canary_started_at(Handle handle, cons
 }
 
 std::string InstanceRegistry::canary_config_address(Handle handle) const {
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   return handle.entry->canary ? handle.entry->canary->address : std::string();
 }
 
@@ -455,7 +455,7 @@ void InstanceRegistry::release_handle(Handle handle, bool aborted, bool has_chan
   constexpr std::uint8_t kRedundantReadThreshold = 2;
   Entry& entry = *handle.entry;
   InstanceRecord& record = entry.record;
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   if (handle.is_waiting) {
     record.last_alive_at = now;
     if (has_changed) table_->mark_changed(record.address(), now);
@@ -479,7 +479,7 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
   const bool wants_directories = prefix.starts_with(kAnyDirectory);
   std::string from = std::max(std::string(prefix), std::string(after_key) + '\0');
   for (;; std::this_thread::yield()) {  // a waiting I/O thread gets the lock
-    const std::lock_guard lock(table_->mutex);
+    const MutexLock lock(table_->mutex);
     auto it = table_->entries.lower_bound(from);
     for (int step = 0;; ++step) {
       if (it == table_->entries.end() || !it->record.record_key.starts_with(prefix)) return "";
@@ -502,7 +502,7 @@ std::string InstanceRegistry::visit_records(std::string_view prefix, std::string
 
 std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp now) const {
   std::vector<std::string> addresses;
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   std::erase_if(table_->changed, [&](const auto& item) { return item.second < now - kRecentChangeWindow; });
   for (const auto& [address, time] : table_->changed)
     addresses.push_back(address);
@@ -512,7 +512,7 @@ std::vector<std::string> InstanceRegistry::recently_changed_configs(Timestamp no
 std::vector<std::string_view> InstanceRegistry::detect_parsers(std::string_view environment, std::string_view application,
                                                  Timestamp now) const {
   std::vector<std::string_view> result;
-  const std::lock_guard lock(table_->mutex);
+  const MutexLock lock(table_->mutex);
   const auto scope = table_->runtimes.find(fmt::format("{}/{}", environment, application));
   if (scope == table_->runtimes.end()) return result;
   for (const auto& [runtime, seen] : scope->second) {

@@ -62,7 +62,7 @@ TEST_F(AddressesTest, NodeAtTheOldAddressOfAnotherKeepsItsConnections) {
   (*node1)->set_peers({node2->peer(), {3, node2->peer().address}});
   EXPECT_EQ(node1->wait_for_rejection().second.code, Code::not_found);
   EXPECT_TRUE(node2->send_until_received(*node1, "afterwards"));
-  EXPECT_EQ(node1->with_lock([&] { return node1->disconnect_counts[2]; }), 0);
+  EXPECT_EQ(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2]; }), 0);
 }
 
 TEST_F(AddressesTest, NodeWhoseNameDoesNotResolveListensEverywhereIfItMay) {

@@ -2,11 +2,10 @@
 #pragma once
 
 #include <algorithm>
-#include <condition_variable>
+#include <functional>
 #include <future>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +13,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "base/system/port_fixture.h"
 #include "store/consensus/transport/network.h"
@@ -43,49 +43,50 @@ class TestNode final : public Network::Receiver {
   NetworkOptions& options() { return options_; }
 
   void on_message(NodeId from, std::string message) override {
-    update([&] { messages[from].push_back(std::move(message)); });
+    update([&]() REQUIRES(mutex) { messages[from].push_back(std::move(message)); });
   }
   void on_partial_message(NodeId from) override {
-    update([&] { ++partial_message_counts[from]; });
+    update([&]() REQUIRES(mutex) { ++partial_message_counts[from]; });
   }
   void on_hello(const NodeInfo& other) override {
-    update([&] {
+    update([&]() REQUIRES(mutex) {
       hellos.push_back(other);
       ++hello_counts[other.node_id];
     });
   }
   void on_disconnected(NodeId node) override {
-    update([&] { ++disconnect_counts[node]; });
+    update([&]() REQUIRES(mutex) { ++disconnect_counts[node]; });
   }
   void on_peer_exited(NodeId node) override {
-    update([&] { ++exit_counts[node]; });
+    update([&]() REQUIRES(mutex) { ++exit_counts[node]; });
   }
   void on_rejected(const Peer& sender, const Error& error) override {
-    update([&] { rejections.emplace_back(sender, error); });
+    update([&]() REQUIRES(mutex) { rejections.emplace_back(sender, error); });
   }
 
   // Waits for a condition. The limit only ends tests that have failed.
   template <class Condition>
   bool wait_until(Condition condition) {
-    std::unique_lock lock(mutex);
+    MutexLock lock(mutex);
     return changed.wait_for(lock, std::chrono::seconds(60), condition);
   }
   template <class Condition>
   bool wait_briefly_until(Condition condition) {
-    std::unique_lock lock(mutex);
+    MutexLock lock(mutex);
     return changed.wait_for(lock, milliseconds(20), condition);
   }
   template <class Function>
   auto with_lock(Function function) {
-    const std::lock_guard lock(mutex);
-    return function();
+    const MutexLock lock(mutex);
+    // Unlike a direct call, this does not make the analysis prove that the function's `node->mutex` is this mutex.
+    return std::invoke(function);
   }
   // Waits for a message with this text, which the other node repeats until then.
   bool send_until_received(TestNode& sender, const std::string& text) {
     for (int i = 0; i < 6000; ++i) {
       sender->send(id(), text);
-      std::unique_lock lock(mutex);
-      if (changed.wait_for(lock, milliseconds(10), [&] { return has_message(sender.id(), text); })) return true;
+      MutexLock lock(mutex);
+      if (changed.wait_for(lock, milliseconds(10), [&]() REQUIRES(mutex) { return has_message(sender.id(), text); })) return true;
     }
     return false;
   }
@@ -94,13 +95,13 @@ class TestNode final : public Network::Receiver {
     for (int attempt = 0; attempt < 100; ++attempt) {
       sender->send(id(), text);
       if (!send_until_received(sender, "after attempt " + std::to_string(attempt))) return false;
-      if (with_lock([&] { return has_message(sender.id(), text); })) return true;
+      if (with_lock([&]() REQUIRES(mutex) { return has_message(sender.id(), text); })) return true;
     }
     return false;
   }
   // All received messages, except those of are_connected().
   std::vector<std::string> received_messages(NodeId from) {
-    return with_lock([&] {
+    return with_lock([&]() REQUIRES(mutex) {
       std::vector<std::string> result = messages[from];
       std::erase(result, "hello");
       return result;
@@ -108,10 +109,10 @@ class TestNode final : public Network::Receiver {
   }
   // Waits for the first refusal.
   std::pair<Peer, Error> wait_for_rejection() {
-    if (!wait_until([&] { return !rejections.empty(); })) ADD_FAILURE() << "node " << id().text() << " was not refused";
-    return with_lock([&] { return rejections.empty() ? std::pair<Peer, Error>{} : rejections.front(); });
+    if (!wait_until([&]() REQUIRES(mutex) { return !rejections.empty(); })) ADD_FAILURE() << "node " << id().text() << " was not refused";
+    return with_lock([&]() REQUIRES(mutex) { return rejections.empty() ? std::pair<Peer, Error>{} : rejections.front(); });
   }
-  bool has_message(NodeId from, const std::string& text) const {  // mutex is held
+  bool has_message(NodeId from, const std::string& text) const REQUIRES(mutex) {
     const auto found = messages.find(from);
     return found != messages.end() && std::ranges::find(found->second, text) != found->second.end();
   }
@@ -122,21 +123,23 @@ class TestNode final : public Network::Receiver {
   }
 
   NodeInfo info;
-  std::mutex mutex;
-  std::condition_variable changed;
-  // guarded by mutex:
-  std::map<NodeId, std::vector<std::string>> messages;
-  std::vector<NodeInfo> hellos;
-  std::map<NodeId, int> hello_counts, disconnect_counts, exit_counts, partial_message_counts;
-  std::vector<std::pair<Peer, Error>> rejections;
+  Mutex mutex;
+  CondVar changed;
+  std::map<NodeId, std::vector<std::string>> messages GUARDED_BY(mutex);
+  std::vector<NodeInfo> hellos GUARDED_BY(mutex);
+  std::map<NodeId, int> hello_counts GUARDED_BY(mutex);
+  std::map<NodeId, int> disconnect_counts GUARDED_BY(mutex);
+  std::map<NodeId, int> exit_counts GUARDED_BY(mutex);
+  std::map<NodeId, int> partial_message_counts GUARDED_BY(mutex);
+  std::vector<std::pair<Peer, Error>> rejections GUARDED_BY(mutex);
 
   std::unique_ptr<Network> network;
 
  private:
   template <class Function>
   void update(Function function) {
-    const std::lock_guard lock(mutex);
-    function();
+    const MutexLock lock(mutex);
+    std::invoke(function);
     changed.notify_all();
   }
   NetworkOptions options_;

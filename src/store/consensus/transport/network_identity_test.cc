@@ -26,7 +26,7 @@ TEST_F(IdentityTest, NodesOfTwoGroupsRejectEachOtherWithTheReason) {
     EXPECT_THAT(error.message, HasSubstr("pears"));
     EXPECT_THAT(error.message, HasSubstr("raft.peers"));
     EXPECT_EQ(peer, other->peer());
-    EXPECT_TRUE(test_node->with_lock([&] { return test_node->hello_counts.empty(); }));
+    EXPECT_TRUE(test_node->with_lock([&]() REQUIRES(test_node->mutex) { return test_node->hello_counts.empty(); }));
   }
 }
 
@@ -46,8 +46,8 @@ TEST_F(IdentityTest, NodeThatTurnsOutToBeInAnotherGroupIsRejected) {
   (*node2)->set_local_info(node2->info);
   EXPECT_EQ(node1->wait_for_rejection().second.code, Code::conflict);
   EXPECT_EQ(node2->wait_for_rejection().second.code, Code::conflict);
-  EXPECT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
-  EXPECT_TRUE(node2->wait_until([&] { return node2->disconnect_counts[1] > 0; }));
+  EXPECT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > 0; }));
+  EXPECT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->disconnect_counts[1] > 0; }));
 }
 
 TEST_F(IdentityTest, RejectedNodeReconnectsOnceTheReasonIsGone) {
@@ -73,7 +73,7 @@ TEST_F(IdentityTest, OthersRejectASecondNodeWithTheSameId) {
   EXPECT_THAT(error.message, HasSubstr(node2->peer().address));
   EXPECT_EQ(peer, node1->peer());
   EXPECT_TRUE(are_connected(*node1, *node2));
-  EXPECT_EQ(node1->with_lock([&] { return node1->disconnect_counts[2]; }), 0);
+  EXPECT_EQ(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2]; }), 0);
 }
 
 TEST_F(IdentityTest, OthersRejectASecondNodeWithTheSameIdThatTheyDial) {
@@ -97,7 +97,7 @@ TEST_F(IdentityTest, IdOfAStoppedNodeCanBeUsedAgain) {
   next->start();
   (*next)->set_peers({node1->peer()});
   EXPECT_TRUE(node1->send_until_received(*next, "here"));
-  EXPECT_TRUE(next->with_lock([&] { return next->rejections.empty(); }));
+  EXPECT_TRUE(next->with_lock([&]() REQUIRES(next->mutex) { return next->rejections.empty(); }));
 }
 
 // Simulates a power failure of the machine or of the network: no connection is closed.
@@ -114,7 +114,7 @@ TEST_F(IdentityTest, IdOfASilentNodeCanBeUsedAgain) {
   next->start();
   (*next)->set_peers({node1->peer()});
   EXPECT_TRUE(node1->send_until_received(*next, "here"));
-  EXPECT_TRUE(next->with_lock([&] { return next->rejections.empty(); }));
+  EXPECT_TRUE(next->with_lock([&]() REQUIRES(next->mutex) { return next->rejections.empty(); }));
 }
 
 TEST_F(IdentityTest, NodeRejectsAnotherWithItsOwnId) {
@@ -125,7 +125,7 @@ TEST_F(IdentityTest, NodeRejectsAnotherWithItsOwnId) {
   const Error error = twin->wait_for_rejection().second;
   EXPECT_EQ(error.code, Code::conflict);
   EXPECT_THAT(error, HasReason("node_id_already_running"));
-  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
+  EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->hello_counts.empty(); }));
 }
 
 TEST_F(IdentityTest, DetectsAnAddressOfTheNodeItself) {
@@ -145,7 +145,7 @@ TEST_F(IdentityTest, DetectsAnAddressOfAnotherNode) {
   const Error error = node1->wait_for_rejection().second;
   EXPECT_EQ(error.code, Code::not_found);
   EXPECT_THAT(error, HasReason("other_node_at_address", {{"found", 2}, {"expected", 3}}));
-  EXPECT_TRUE(node2->with_lock([&] { return node2->rejections.empty(); }));
+  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->rejections.empty(); }));
 }
 
 }  // namespace

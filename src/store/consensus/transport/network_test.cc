@@ -22,14 +22,14 @@ TEST_F(NetworkTest, DeliversMessagesInOrder) {
   std::vector<std::string> sent;
   for (int i = 0; i < 20'000; ++i)
     sent.push_back("message " + std::to_string(i));
-  node1->with_lock([&] { node1->messages.clear(); });
-  node2->with_lock([&] { node2->messages.clear(); });
+  node1->with_lock([&]() REQUIRES(node1->mutex) { node1->messages.clear(); });
+  node2->with_lock([&]() REQUIRES(node2->mutex) { node2->messages.clear(); });
   for (const std::string& message : sent) {
     (*node1)->send(2, message);
     (*node2)->send(1, message);
   }
-  ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(1, sent.back()); }));
-  ASSERT_TRUE(node1->wait_until([&] { return node1->has_message(2, sent.back()); }));
+  ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->has_message(1, sent.back()); }));
+  ASSERT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->has_message(2, sent.back()); }));
   EXPECT_THAT(node2->received_messages(1), ElementsAreArray(sent));
   EXPECT_THAT(node1->received_messages(2), ElementsAreArray(sent));
 }
@@ -38,7 +38,7 @@ TEST_F(NetworkTest, DeliversMessagesOfAnySize) {
   const auto node1 = make_node(1), node2 = make_node(2);
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
-  node2->with_lock([&] { node2->messages.clear(); });
+  node2->with_lock([&]() REQUIRES(node2->mutex) { node2->messages.clear(); });
   std::vector<std::string> sent;
   for (const std::size_t size :
        {0u, 1u, 4u, 5u, 65530u, 65531u, 65532u, 65535u, 65536u, 65537u, 10u << 20, 131072u, 262144u, 10u << 20, 7u}) {
@@ -46,7 +46,7 @@ TEST_F(NetworkTest, DeliversMessagesOfAnySize) {
   }
   for (const std::string& message : sent)
     (*node1)->send(2, message);
-  ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(1, sent.back()); }));
+  ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->has_message(1, sent.back()); }));
   EXPECT_TRUE(node2->received_messages(1) == sent);
 }
 
@@ -55,7 +55,7 @@ TEST_F(NetworkTest, DoesNotReportShortMessagesAsArriving) {
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
   ASSERT_TRUE(node2->send_until_received(*node1, "short"));
-  EXPECT_TRUE(node2->with_lock([&] { return node2->partial_message_counts.empty(); }));
+  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->partial_message_counts.empty(); }));
 }
 
 // The proxy reads so slowly that it accepts nothing for longer than the timeout.
@@ -77,12 +77,12 @@ TEST_F(NetworkTest, ReportsALongMessageWhileItArrivesOverAThinLink) {
   thin = true;
   (*node1)->send(2, message);
   (*node1)->send(2, "behind it");
-  ASSERT_TRUE(node2->wait_until([&] { return node2->partial_message_counts[1] >= kReports; }));
+  ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->partial_message_counts[1] >= kReports; }));
   EXPECT_GE(steady_now() - started_at, kReports * options().timeout / 8) << "at most eight reports within the timeout";
   thin = false;
-  ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(1, "behind it"); }));
-  EXPECT_TRUE(node2->with_lock([&] { return node2->has_message(1, message); }));
-  EXPECT_EQ(node1->with_lock([&] { return node1->disconnect_counts[2]; }), 0);
+  ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->has_message(1, "behind it"); }));
+  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->has_message(1, message); }));
+  EXPECT_EQ(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2]; }), 0);
 }
 
 TEST_F(NetworkTest, KeepsTheOrderOfEachThread) {
@@ -100,7 +100,7 @@ TEST_F(NetworkTest, KeepsTheOrderOfEachThread) {
     }
   }
   for (int thread = 0; thread < kThreads; ++thread) {
-    ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(1, std::to_string(thread) + " " + std::to_string(kMessagesPerThread - 1)); }));
+    ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->has_message(1, std::to_string(thread) + " " + std::to_string(kMessagesPerThread - 1)); }));
     std::vector<std::string> expected, came;
     for (int i = 0; i < kMessagesPerThread; ++i)
       expected.push_back(std::to_string(thread) + " " + std::to_string(i));
@@ -145,8 +145,8 @@ TEST_F(NetworkTest, DisconnectsRemovedNodes) {
   ASSERT_TRUE(node1->send_until_received(*node2, "still there"));  // it needs a connection
   ASSERT_TRUE(node2->send_until_received(*node1, "so it is answered"));
   (*node2)->set_peers({});
-  EXPECT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
-  EXPECT_TRUE(node2->wait_until([&] { return node2->disconnect_counts[1] > 0; }));
+  EXPECT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > 0; }));
+  EXPECT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->disconnect_counts[1] > 0; }));
 }
 
 TEST_F(NetworkTest, DropsMessagesToUnknownNodes) {
@@ -166,15 +166,15 @@ TEST_F(NetworkTest, ReconnectsToARestartedNode) {
   ASSERT_TRUE(are_connected(*node1, *node2));
   for (int i = 1; i <= 3; ++i) {
     node2->stop();
-    ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] >= i; }));
-    node2->with_lock([&] { node2->messages.clear(); });
-    node1->with_lock([&] { node1->messages.clear(); });
+    ASSERT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] >= i; }));
+    node2->with_lock([&]() REQUIRES(node2->mutex) { node2->messages.clear(); });
+    node1->with_lock([&]() REQUIRES(node1->mutex) { node1->messages.clear(); });
     node2->start();
     (*node2)->set_peers({node1->peer()});
     ASSERT_TRUE(are_connected(*node1, *node2));
   }
-  EXPECT_TRUE(node1->with_lock([&] { return node1->rejections.empty(); }));
-  EXPECT_TRUE(node2->with_lock([&] { return node2->rejections.empty(); }));
+  EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->rejections.empty(); }));
+  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->rejections.empty(); }));
 }
 
 // With this long timeout, only a refused connection is reported in time.
@@ -185,13 +185,13 @@ TEST_F(NetworkTest, ReportsAnEndedNodeWhenConnectionsCloseAndNewOnesAreRefused) 
   start_and_connect(*node1, *node2);
   ASSERT_TRUE(are_connected(*node1, *node2));
   node2->stop();
-  EXPECT_TRUE(node1->wait_until([&] { return node1->exit_counts[2] > 0; }));
+  EXPECT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->exit_counts[2] > 0; }));
   node2->start();
   (*node2)->set_peers({node1->peer()});
-  node2->with_lock([&] { node2->messages.clear(); });
-  node1->with_lock([&] { node1->messages.clear(); });
+  node2->with_lock([&]() REQUIRES(node2->mutex) { node2->messages.clear(); });
+  node1->with_lock([&]() REQUIRES(node1->mutex) { node1->messages.clear(); });
   ASSERT_TRUE(are_connected(*node1, *node2));
-  EXPECT_EQ(node1->with_lock([&] { return node1->exit_counts[2]; }), 1) << "once";
+  EXPECT_EQ(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->exit_counts[2]; }), 1) << "once";
 }
 
 TEST_F(NetworkTest, DoesNotReportANodeThatReconnectsImmediately) {
@@ -210,12 +210,12 @@ TEST_F(NetworkTest, DoesNotReportANodeThatReconnectsImmediately) {
   cut_one = cut_two = true;
   (*node1)->send(2, "the last message");
   (*node2)->send(1, "the last message");
-  ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
-  ASSERT_TRUE(node2->wait_until([&] { return node2->disconnect_counts[1] > 0; }));
+  ASSERT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > 0; }));
+  ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->disconnect_counts[1] > 0; }));
   ASSERT_TRUE(node1->send_until_received(*node2, "again"));
   ASSERT_TRUE(node2->send_until_received(*node1, "again"));
-  EXPECT_EQ(node1->with_lock([&] { return node1->exit_counts[2]; }), 0);
-  EXPECT_EQ(node2->with_lock([&] { return node2->exit_counts[1]; }), 0);
+  EXPECT_EQ(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->exit_counts[2]; }), 0);
+  EXPECT_EQ(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->exit_counts[1]; }), 0);
 }
 
 // Between distant nodes, a handshake takes several round trips.
@@ -232,7 +232,7 @@ TEST_F(NetworkTest, FinishesASlowHandshakeWhenTheOtherNodeConnects) {
     if (is_client_hello && ++handshakes == 1) {
       std::this_thread::sleep_for(milliseconds(150));  // longer than an attempt may take to connect
       (*node2)->set_peers({node1->peer()});
-      node1->wait_until([&] { return node1->hello_counts[2] > 0; });
+      node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->hello_counts[2] > 0; });
     }
     return true;
   });
@@ -261,10 +261,10 @@ TEST_F(NetworkTest, SendsChangedNodeInformation) {
   node1->info.bootstrapped = true;
   node1->info.command_versions.supported = 7;
   (*node1)->set_local_info(node1->info);
-  ASSERT_TRUE(node2->wait_until([&] {
+  ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) {
     return std::ranges::any_of(node2->hellos, [](const NodeInfo& info) { return info.cluster_id == "a group"; });
   }));
-  const NodeInfo last_hello = node2->with_lock([&] { return node2->hellos.back(); });
+  const NodeInfo last_hello = node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->hellos.back(); });
   EXPECT_EQ(last_hello.node_id, 1);
   EXPECT_EQ(last_hello.address, node1->info.address);
   EXPECT_TRUE(last_hello.bootstrapped);
@@ -308,7 +308,7 @@ TEST_F(NetworkTest, CanShutDownAtAnyTime) {
     node2->start();
     (*node2)->set_peers({node1->peer(), {3, "192.0.2.1:7848"}});
     (*node2)->send(1, std::string(1u << 20, 'x'));
-    if (i % 2 == 0) EXPECT_TRUE(node2->wait_until([&] { return node2->hello_counts[1] > 0; }));
+    if (i % 2 == 0) EXPECT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->hello_counts[1] > 0; }));
     for (int j = 0; j < i; ++j)
       (*node2)->send(1, std::string(1u << 20, 'x'));
     std::atomic<int> notified = 0;

@@ -41,7 +41,7 @@ TEST_F(TlsTest, RejectsACertificateOfAnotherAuthority) {
     const Error error = test_node->wait_for_rejection().second;
     EXPECT_EQ(error.code, Code::permission_denied);
     EXPECT_THAT(error.message, HasSubstr("certificate"));
-    EXPECT_TRUE(test_node->with_lock([&] { return test_node->hello_counts.empty(); }));
+    EXPECT_TRUE(test_node->with_lock([&]() REQUIRES(test_node->mutex) { return test_node->hello_counts.empty(); }));
   }
 }
 
@@ -49,8 +49,8 @@ TEST_F(TlsTest, RejectsANodeWithoutACertificate) {
   const auto node1 = make_node(1, with(authority, "1")), node2 = make_node(2);
   start_and_connect(*node1, *node2);
   EXPECT_EQ(node2->wait_for_rejection().second.code, Code::permission_denied);
-  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
-  EXPECT_TRUE(node2->with_lock([&] { return node2->hello_counts.empty(); }));
+  EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->hello_counts.empty(); }));
+  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->hello_counts.empty(); }));
 }
 
 TEST_F(TlsTest, RequiresItsOwnNameInItsCertificate) {
@@ -89,7 +89,7 @@ TEST_F(TlsTest, RejectsANodeThatClaimsTheNameOfAnother) {
   (*node1)->set_peers({node2});
   EXPECT_EQ(forger->wait_for_rejection().second.code, Code::permission_denied);
   EXPECT_THAT(node1->wait_for_rejection().second, HasReason("peer_certificate_of_other_node"));
-  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
+  EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->hello_counts.empty(); }));
 }
 
 TEST_F(TlsTest, ConnectsNodesInEachStepOfAChangeOfTheSecret) {

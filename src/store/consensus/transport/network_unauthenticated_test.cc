@@ -1,5 +1,6 @@
 // Tests clients that do not know the secret, or intercept a connection.
 #include "base/crypto/crypto.h"
+#include "base/mutex.h"
 #include "store/consensus/transport/network_fixture.h"
 #include "store/consensus/transport/proxy_fixture.h"
 
@@ -31,7 +32,7 @@ TEST_F(UnauthenticatedTest, EndsTheHandshakeOfAClientWithAnotherSecret) {
   const TlsContextPtr guessed = load_tls_context({}, {}, {}, "guessed").value();
   RawClient stranger(node1->peer().address);
   EXPECT_TRUE(stranger.handshake(*guessed, "cc-messages/2"));
-  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
+  EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->hello_counts.empty(); }));
 }
 
 TEST_F(UnauthenticatedTest, DisconnectsSilentClientsAfterATimeout) {
@@ -70,7 +71,7 @@ TEST_F(UnauthenticatedTest, TellsANodeThatItsSecretIsWrong) {
     EXPECT_EQ(peer, test_node == node1.get() ? node2->peer() : node1->peer());
     EXPECT_EQ(error.code, Code::permission_denied);
     EXPECT_THAT(error.message, HasSubstr("raft.secret"));
-    EXPECT_TRUE(test_node->with_lock([&] { return test_node->hello_counts.empty(); }));
+    EXPECT_TRUE(test_node->with_lock([&]() REQUIRES(test_node->mutex) { return test_node->hello_counts.empty(); }));
   }
 }
 
@@ -79,28 +80,28 @@ TEST_F(UnauthenticatedTest, RejectsReplayedMessages) {
   node1->start();
   node2->start();
   const std::string between = reserve_loopback_endpoint();
-  std::mutex mutex;
+  Mutex mutex;  // guards `recorded`
   std::string recorded;
   {
     InterceptingProxy proxy(between, node2->peer().address, [&](bool from_dialer, std::string& bytes) {
-      const std::lock_guard lock(mutex);
+      const MutexLock lock(mutex);
       if (from_dialer) recorded += bytes;
       return true;
     });
     (*node1)->set_peers({{2, between}});
     ASSERT_TRUE(node2->send_until_received(*node1, "once"));
     (*node1)->send(node2->id(), "the end");  // nothing follows
-    ASSERT_TRUE(node2->wait_until([&] { return node2->has_message(node1->id(), "the end"); }));
+    ASSERT_TRUE(node2->wait_until([&]() REQUIRES(node2->mutex) { return node2->has_message(node1->id(), "the end"); }));
     node1->stop();
   }
-  node2->with_lock([&] {
+  node2->with_lock([&]() REQUIRES(node2->mutex) {
     node2->hello_counts.clear();
     node2->messages.clear();
   });
   RawClient stranger(node2->peer().address);
   stranger.send(recorded);
   stranger.read_until_closed();
-  EXPECT_TRUE(node2->with_lock([&] { return node2->hello_counts.empty() && node2->messages.empty(); }));
+  EXPECT_TRUE(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->hello_counts.empty() && node2->messages.empty(); }));
 }
 
 // After a modified byte, the node ignores the rest of the connection, and connects again.
@@ -122,14 +123,14 @@ TEST_F(UnauthenticatedTest, RejectsAlteredMessages) {
   (*node1)->set_peers({{2, between}});
   ASSERT_TRUE(node2->send_until_received(*node1, "hello"));
   for (const std::size_t where : {1u, 30u, 77u, 1000u, 70'000u}) {
-    const int before = node1->with_lock([&] { return node1->disconnect_counts[2]; });
+    const int before = node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2]; });
     passed = 0;
     at = where;
-    while (!node1->wait_briefly_until([&] { return node1->disconnect_counts[2] > before; }))
+    while (!node1->wait_briefly_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > before; }))
       (*node1)->send(2, std::string(20'000, 'm'));
     ASSERT_TRUE(node2->send_until_received(*node1, "again " + std::to_string(where)));
   }
-  for (const std::string& message : node2->with_lock([&] { return node2->messages[1]; }))
+  for (const std::string& message : node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->messages[1]; }))
     EXPECT_TRUE(message == std::string(20'000, 'm') || message == "hello" || message.starts_with("again "));
 }
 
@@ -149,9 +150,9 @@ TEST_F(UnauthenticatedTest, DropsATruncatedMessage) {
   ASSERT_TRUE(node2->send_until_received(*node1, "hello"));
   cut = true;
   (*node1)->send(2, std::string(1u << 20, 'm'));
-  ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
+  ASSERT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > 0; }));
   ASSERT_TRUE(node2->send_until_received(*node1, "again"));
-  EXPECT_TRUE(std::ranges::all_of(node2->with_lock([&] { return node2->messages[1]; }),
+  EXPECT_TRUE(std::ranges::all_of(node2->with_lock([&]() REQUIRES(node2->mutex) { return node2->messages[1]; }),
                                   [](const std::string& message) { return message == "hello" || message == "again"; }));
 }
 
@@ -168,7 +169,7 @@ TEST_F(UnauthenticatedTest, ReconnectsToANodeThatStoppedReading) {
   proxy.paused = true;
   for (int i = 0; i < 20; ++i)
     (*node1)->send(2, std::string(1u << 20, 'm'));
-  ASSERT_TRUE(node1->wait_until([&] { return node1->disconnect_counts[2] > 0; }));
+  ASSERT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->disconnect_counts[2] > 0; }));
   proxy.paused = false;
   EXPECT_TRUE(node2->send_until_received(*node1, "again"));
 }

@@ -36,7 +36,7 @@ TEST_F(VersionTest, RejectsADialerWithAnotherProtocol) {
   };
   for (const std::string_view protocol : {"cc-messages", "cc-file", "cc-messages/1", "cc-file/1", "cc-messages/3", ""})
     EXPECT_FALSE(gets_response(protocol)) << protocol;
-  EXPECT_TRUE(node1->with_lock([&] { return node1->hello_counts.empty(); }));
+  EXPECT_TRUE(node1->with_lock([&]() REQUIRES(node1->mutex) { return node1->hello_counts.empty(); }));
   EXPECT_TRUE(gets_response("cc-messages/2"));
 }
 
@@ -52,7 +52,7 @@ TEST_F(VersionTest, IgnoresARecordOfALaterRelease) {
   append_record(static_cast<RecordType>(200), "unknown", sent);
   append_record(RecordType::message, "known", sent);
   asio::write(other.tls(), asio::buffer(sent));
-  EXPECT_TRUE(node1->wait_until([&] { return node1->has_message(2, "known"); }));
+  EXPECT_TRUE(node1->wait_until([&]() REQUIRES(node1->mutex) { return node1->has_message(2, "known"); }));
 }
 
 TEST_F(VersionTest, ReportsAnAcceptorWithAnotherProtocol) {
@@ -85,7 +85,7 @@ TEST_F(VersionTest, TellsAnOldNodeWhichVersionItNeeds) {
     const Error error = test_node->wait_for_rejection().second;
     EXPECT_EQ(error.code, Code::invalid_argument);
     EXPECT_THAT(error, HasReason("node_too_old_for_cluster", {{"used", 6}, {"node", 2}, {"known", 5}}));
-    EXPECT_TRUE(test_node->with_lock([&] { return test_node->hello_counts.empty(); }));
+    EXPECT_TRUE(test_node->with_lock([&]() REQUIRES(test_node->mutex) { return test_node->hello_counts.empty(); }));
   }
 }
 

@@ -8,7 +8,6 @@
 #include <atomic>
 #include <functional>
 #include <list>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>

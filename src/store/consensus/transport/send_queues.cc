@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/mutex.h"
 
 namespace cc::consensus {
 
@@ -16,7 +17,7 @@ bool SendQueues::Usage::has_capacity_for(std::size_t message_bytes) const {
 }
 
 bool SendQueues::enqueue(const NodeId& to, std::string message) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = queues_.find(to);
   if (found == queues_.end()) return false;
   SendQueue& queue = *found->second;
@@ -27,31 +28,31 @@ bool SendQueues::enqueue(const NodeId& to, std::string message) {
 }
 
 void SendQueues::clear_wakeup() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   wakeup_pending_ = false;
 }
 
 std::shared_ptr<SendQueues::SendQueue> SendQueues::open(const NodeId& node) {
   auto queue = std::make_shared<SendQueue>();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   queues_[node] = queue;
   return queue;
 }
 
 void SendQueues::close(const NodeId& node, const std::shared_ptr<SendQueue>& queue) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = queues_.find(node);
   if (found != queues_.end() && found->second == queue) queues_.erase(found);
 }
 
 void SendQueues::drain(SendQueue& queue, std::vector<std::string>& out) {
   CHECK(out.empty(), out.size());
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   out.swap(queue.messages);
 }
 
 void SendQueues::mark_sent(SendQueue& queue, const Usage& usage) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   queue.unsent_usage.small_message_bytes -= usage.small_message_bytes;
   queue.unsent_usage.large_message_bytes -= usage.large_message_bytes;
   queue.unsent_usage.message_count -= usage.message_count;

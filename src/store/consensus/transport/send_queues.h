@@ -4,10 +4,10 @@
 #include <cstddef>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
+#include "base/mutex.h"
 #include "store/consensus/log.h"
 
 namespace cc::consensus {
@@ -45,9 +45,9 @@ class SendQueues {
   void mark_sent(SendQueue& queue, const Usage& usage);
 
  private:
-  std::mutex mutex_;
-  bool wakeup_pending_ = false;  // guarded by mutex_, like the following members and the queues
-  std::map<NodeId, std::shared_ptr<SendQueue>> queues_;
+  Mutex mutex_;  // also guards the members of each SendQueue
+  bool wakeup_pending_ GUARDED_BY(mutex_) = false;
+  std::map<NodeId, std::shared_ptr<SendQueue>> queues_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::consensus

@@ -4,7 +4,6 @@
 #include <atomic>
 #include <filesystem>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
@@ -12,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "base/mutex.h"
 #include "store/state/tables/release_rows.h"
 #include "store/state/index/index_reader.h"
 #include "store/state/tables/audit_columns.h"
@@ -233,7 +233,7 @@ struct IndexWriter::Impl {
 void IndexWriter::Impl::open() {
   if (is_corrupt.exchange(false)) {
     index.reset();
-    const std::lock_guard lock(state_file_mutex());
+    const WriterMutexLock lock(state_file_mutex());
     std::error_code missing;
     for (const auto* suffix : {"-wal", "-shm", ""})
       std::filesystem::remove(file.string() + suffix, missing);

@@ -10,6 +10,7 @@
 #include <sqlite3.h>
 
 #include "base/log.h"
+#include "base/mutex.h"
 
 namespace cc::state {
 namespace {
@@ -37,7 +38,7 @@ Checkpointer::Checkpointer(const Path& file, Database& writer, Limits limits)
 Checkpointer::~Checkpointer() {
   sqlite3_wal_hook(writer_.handle(), nullptr, nullptr);
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
   }
   wakeup_.notify_one();
@@ -54,11 +55,11 @@ void Checkpointer::on_commit() {
   frames_at_request_ = wal_frames_;
   // After a long reader or a large import, copying takes seconds, and this thread also sends the heartbeats.
   if (wal_frames_ >= hard_limit_pages && wal_frames_ - checkpointed_frames_ <= kMaxInlineCheckpointPages) {
-    if (const std::unique_lock checkpoint_lock(checkpoint_mutex_, kCheckpointTimeout); checkpoint_lock) checkpoint(writer_.handle());
+    if (const TimedMutexLock checkpoint_lock(checkpoint_mutex_, kCheckpointTimeout); checkpoint_lock) checkpoint(writer_.handle());
     return;
   }
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     checkpoint_requested_ = true;
   }
   wakeup_.notify_one();
@@ -72,13 +73,13 @@ void Checkpointer::run() {
   pthread_setname_np(pthread_self(), "cc-checkpoint");
   try {
     const Database database(file_, Database::OpenMode::checkpoint);
-    for (std::unique_lock lock(mutex_);;) {
-      wakeup_.wait(lock, [&] { return checkpoint_requested_ || stopping_; });
+    for (MutexLock lock(mutex_);;) {
+      wakeup_.wait(lock, [&]() REQUIRES(mutex_) { return checkpoint_requested_ || stopping_; });
       if (stopping_) return;
       checkpoint_requested_ = false;
       lock.unlock();
       {
-        const std::lock_guard checkpoint_lock(checkpoint_mutex_);
+        const TimedMutexLock checkpoint_lock(checkpoint_mutex_);
         checkpoint(database.handle());
       }
       lock.lock();

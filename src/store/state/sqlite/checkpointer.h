@@ -10,10 +10,9 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
-#include <mutex>
 #include <thread>
 
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "store/state/sqlite/database.h"
 
@@ -51,10 +50,11 @@ class Checkpointer {
   int frames_at_request_ = 0;            // frames at the last request
 
   std::atomic<int> checkpointed_frames_ = 0;  // frames, as of the last copy
-  std::timed_mutex checkpoint_mutex_;     // held while copying
-  std::mutex mutex_;
-  std::condition_variable wakeup_;
-  bool checkpoint_requested_ = false, stopping_ = false;  // guarded by mutex_
+  TimedMutex checkpoint_mutex_;     // held while copying
+  Mutex mutex_;
+  CondVar wakeup_;
+  bool checkpoint_requested_ GUARDED_BY(mutex_) = false;
+  bool stopping_ GUARDED_BY(mutex_) = false;
   std::thread thread_;                  // started when it is first needed
 };
 

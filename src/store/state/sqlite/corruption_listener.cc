@@ -3,16 +3,17 @@
 #include <system_error>
 
 #include <filesystem>
-#include <mutex>
 #include <utility>
 #include <vector>
+
+#include "base/mutex.h"
 
 namespace cc::state {
 namespace {
 
 struct ListenerRegistry {
-  std::mutex mutex;
-  std::vector<const CorruptionListener*> listeners;  // guarded by mutex
+  Mutex mutex;
+  std::vector<const CorruptionListener*> listeners GUARDED_BY(mutex);
 };
 
 ListenerRegistry& listener_registry() {
@@ -31,18 +32,18 @@ Path resolved_path(const Path& file) {
 
 CorruptionListener::CorruptionListener(const Path& file, std::function<void(const std::string&)> on_corruption)
     : file_(resolved_path(file)), on_corruption_(std::move(on_corruption)) {
-  const std::lock_guard lock(listener_registry().mutex);
+  const MutexLock lock(listener_registry().mutex);
   listener_registry().listeners.push_back(this);
 }
 
 CorruptionListener::~CorruptionListener() {
-  const std::lock_guard lock(listener_registry().mutex);
+  const MutexLock lock(listener_registry().mutex);
   std::erase(listener_registry().listeners, this);
 }
 
 void CorruptionListener::report(const Path& file, const std::string& description) {
   const Path resolved = resolved_path(file);
-  const std::lock_guard lock(listener_registry().mutex);
+  const MutexLock lock(listener_registry().mutex);
   for (const CorruptionListener* listener : listener_registry().listeners) {
     if (listener->file_ == resolved) listener->on_corruption_(description);
   }

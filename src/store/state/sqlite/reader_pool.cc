@@ -7,6 +7,8 @@
 
 #include <sqlite3.h>
 
+#include "base/mutex.h"
+
 namespace cc::state {
 namespace {
 
@@ -32,13 +34,13 @@ int should_interrupt(void* deadline) {
 
 }  // namespace
 
-std::shared_mutex& state_file_mutex() {
-  static std::shared_mutex mutex;
+SharedMutex& state_file_mutex() {
+  static SharedMutex mutex;
   return mutex;
 }
 
 std::unique_ptr<Database> open_read_connection(const Path& file) {
-  const std::shared_lock lock(state_file_mutex());
+  const ReaderMutexLock lock(state_file_mutex());
   auto database = std::make_unique<Database>(file, Database::OpenMode::read);
   // SQLite opens the -wal at the first query: run it while the lock is held.
   static_cast<void>(database->query("SELECT revision FROM position").next());
@@ -65,8 +67,8 @@ std::unique_ptr<ReaderPool::Connection> ReaderPool::open() const {
 ReaderPool::Lease ReaderPool::acquire(const Deadline& deadline) {
   std::unique_ptr<Connection> connection;
   {
-    std::unique_lock lock(mutex_);
-    if (!released_.wait_for(lock, deadline.remaining(), [&] { return in_use_count_ < max_connections_; }))
+    MutexLock lock(mutex_);
+    if (!released_.wait_for(lock, deadline.remaining(), [&]() REQUIRES(mutex_) { return in_use_count_ < max_connections_; }))
       throw SQLite::Exception("interrupted", SQLITE_INTERRUPT);
     ++in_use_count_;
     if (!idle_connections_.empty()) {
@@ -87,7 +89,7 @@ ReaderPool::Lease ReaderPool::acquire(const Deadline& deadline) {
 
 void ReaderPool::release(std::unique_ptr<Connection> connection) {
   {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     --in_use_count_;
     if (connection) idle_connections_.push_back(std::move(connection));
   }

@@ -2,13 +2,11 @@
 // the file.
 #pragma once
 
-#include <condition_variable>
 #include <memory>
-#include <mutex>
-#include <shared_mutex>
 #include <vector>
 
 #include "base/async/deadline.h"
+#include "base/mutex.h"
 #include "base/system/file.h"
 #include "store/state/sqlite/database.h"
 
@@ -16,7 +14,7 @@ namespace cc::state {
 
 // Locked shared while a connection is opened, and exclusively while a restored file is moved into place: in between,
 // the old file exists without its -wal, and must not be opened. One lock for all state files of the process.
-std::shared_mutex& state_file_mutex();
+SharedMutex& state_file_mutex();
 
 // Throws SQLite::Exception.
 std::unique_ptr<Database> open_read_connection(const Path& file);
@@ -43,10 +41,10 @@ class ReaderPool {
 
   Path file_;
   std::size_t max_connections_;
-  std::mutex mutex_;
-  std::condition_variable released_;
-  std::vector<std::unique_ptr<Connection>> idle_connections_;  // guarded by mutex_
-  std::size_t in_use_count_ = 0;                          // guarded by mutex_
+  Mutex mutex_;
+  CondVar released_;
+  std::vector<std::unique_ptr<Connection>> idle_connections_ GUARDED_BY(mutex_);
+  std::size_t in_use_count_ GUARDED_BY(mutex_) = 0;
 };
 
 class ReaderPool::Lease {

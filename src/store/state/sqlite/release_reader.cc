@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/mutex.h"
 #include "store/state/tables/release_rows.h"
 #include "store/state/gray/gray_rows.h"
 #include "store/state/sqlite/reader_pool.h"
@@ -34,6 +35,7 @@ ReleaseReader::~ReleaseReader() = default;
 Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std::size_t connection_count) {
   return catch_sqlite_errors(file, [&]() -> Result<std::unique_ptr<ReleaseReader>> {
     std::unique_ptr<ReleaseReader> reader(new ReleaseReader(file));
+    const MutexLock lock(reader->mutex_);
     do {
       Database& database = *reader->idle_connections_.emplace_back(open_read_connection(file));
       database.execute_script("BEGIN");
@@ -52,10 +54,10 @@ Result<std::unique_ptr<ReleaseReader>> ReleaseReader::open(const Path& file, std
 }
 
 Result<> ReleaseReader::read_shard(std::size_t shard_index, const ReleaseVisitor& visitor) {
-  std::unique_lock lock(mutex_);
-  released_.wait(lock, [this] { return !idle_connections_.empty(); });
+  MutexLock lock(mutex_);
+  released_.wait(lock, [this]() REQUIRES(mutex_) { return !idle_connections_.empty(); });
   const auto return_to_pool = [this](Database* database) {
-    const std::lock_guard return_lock(mutex_);
+    const MutexLock return_lock(mutex_);
     idle_connections_.emplace_back(database);
     released_.notify_one();
   };

@@ -1,15 +1,14 @@
 // Reads the published configs and tombstones of one committed state, in parts, while later commands are applied.
 #pragma once
 
-#include <condition_variable>
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/system/file.h"
 #include "model/types.h"
@@ -44,9 +43,9 @@ class ReleaseReader {
   const Path file_;
   std::vector<std::string> shard_start_addresses_{""};
   std::size_t config_count_ = 0;
-  std::mutex mutex_;
-  std::condition_variable released_;
-  std::vector<std::unique_ptr<Database>> idle_connections_;  // guarded by mutex_
+  Mutex mutex_;
+  CondVar released_;
+  std::vector<std::unique_ptr<Database>> idle_connections_ GUARDED_BY(mutex_);
 };
 
 }  // namespace cc::state

@@ -1,12 +1,12 @@
 #include "store/state/sqlite/replace_file.h"
 
 #include <filesystem>
-#include <mutex>
 #include <tuple>
 
 #include <sqlite3.h>
 
 #include "base/async/check_stop.h"
+#include "base/mutex.h"
 #include "store/state/sqlite/database.h"
 #include "store/state/sqlite/errors.h"
 #include "store/state/sqlite/migrations.h"
@@ -67,7 +67,7 @@ Result<> prepare_file_replacement(const Path& file, const Path& source_file, std
 }
 
 Result<> commit_file_replacement(const Path& file) {
-  const std::unique_lock lock(state_file_mutex());
+  const WriterMutexLock lock(state_file_mutex());
   TRYV(remove_file(with_suffix(file, "-wal")));
   TRYV(remove_file(with_suffix(file, "-shm")));
   return move_file(restored_path(file), file);
