@@ -32,7 +32,7 @@ STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
 RETIRED = {
     r"[Cc]onfig keys?\b|配置键": "config, or its address",
     r"\bCONFIG_CENTER_KEY\b": "CONFIG_CENTER_TOKEN, or CONFIG_CENTER_CONFIG",
-    # Not the names of /v1: /v1/seal, "sealed", X-Config-Values: sealed.
+    # The names of 1.x may be quoted: /v1/seal, "sealed", X-Config-Values: sealed.
     r'(?<![/"\w])(?<!Values: )([Uu]n)?[Ss]eal(s|ed|ing)?\b': "encrypt, decrypt, encrypted",
     r"(published|based on|back to) versions?\b|versions? of (a|the) config\b|version \S+,? +revision": "release",
     r"\bapplication application\b(?!\.)": "the shared application",

@@ -293,7 +293,7 @@ test("the list does not show an incomplete count of instances as exact, or as ze
 test("secret configs and their drafts are not requested, and encrypted values stay encrypted", async () => {
   await node.publish("dev/vault/default/secret.yaml", "token: hunter1\n", "secret=true");
   await node.ask("PUT", "drafts/dev/vault/default/secret.yaml", "token: hunter2\n");
-  const { sealed } = await node.ask<{ sealed: string }>("POST", "seal/dev/vault", "hunter3");
+  const { encrypted: sealed } = await node.ask<{ encrypted: string }>("POST", "encrypt/dev/vault", "hunter3");
   const key = "dev/vault/default/db.yaml";
   await node.publish(key, `password: ${sealed}\npool: 5\n`);
   const { page, requested } = await openWatched("/apps/vault");

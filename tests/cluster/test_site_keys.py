@@ -22,7 +22,7 @@ def group(make_group):
     admin = group.client(1)
     admin.publish(SERVED, b"password=served-horse\n", secret="true")
     admin.publish(OTHER, b"password=other-horse\n", secret="true")
-    value = admin.post("/v1/seal/prod/cart", b"other-horse", expect=200).json()["sealed"]
+    value = admin.post("/v1/encrypt/prod/cart", b"other-horse", expect=200).json()["encrypted"]
     admin.publish(VALUES, f"password={value}\n")
     own = {"security_jwt_secret": None, "security_encryption_key": None, "raft_observer_environments": "2=*"}
     add_observer(group, 2, raft_join_as="observer", **own)

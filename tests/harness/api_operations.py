@@ -80,7 +80,7 @@ BACK_TO_THE_START = {
 
 
 def seal(admin, n):
-    return admin.post(f"/v1/seal/dev/app{n}", b"correct horse", expect=200).json()["sealed"]
+    return admin.post(f"/v1/encrypt/dev/app{n}", b"correct horse", expect=200).json()["encrypted"]
 
 
 def save_draft(admin, n):
@@ -432,8 +432,8 @@ DOES = {
     ("GET", "/v1/backups"): Operation("/v1/backups"),
     ("GET", "/v1/encryption"): Operation("/v1/encryption"),
     ("POST", "/v1/encryption/rotate"): Operation("/v1/encryption/rotate", b""),
-    ("POST", "/v1/seal/{env}/{app}"): Operation("/v1/seal/dev/app{n}", b"correct horse"),
-    ("POST", "/v1/unseal/{env}/{app}"): Operation("/v1/unseal/dev/app{n}", {"sealed": "{prepared}"}, prepare=seal),
+    ("POST", "/v1/encrypt/{env}/{app}"): Operation("/v1/encrypt/dev/app{n}", b"correct horse"),
+    ("POST", "/v1/decrypt/{env}/{app}"): Operation("/v1/decrypt/dev/app{n}", {"encrypted": "{prepared}"}, prepare=seal),
     ("GET", "/v1/edge"): Operation("/v1/edge", absent="/v1/edge"),
     ("POST", "/v1/cluster/members"): Operation("/v1/cluster/members", {"node": 9, "address": "127.0.0.1:1"}),
     ("PUT", "/v1/cluster/members/{node}"): Operation("/v1/cluster/members/9", {"membership": "observer"}),
@@ -460,8 +460,8 @@ ONLY_ANSWERS = (
     "/v1/check",
     "/v1/gray/preview",
     "/v1/schemas/propose",
-    "/v1/seal/{env}/{app}",
-    "/v1/unseal/{env}/{app}",
+    "/v1/encrypt/{env}/{app}",
+    "/v1/decrypt/{env}/{app}",
     "/v1/login",
     "/v1/login/proof",
     SUBSCRIPTION + "/test",

@@ -105,7 +105,7 @@ def expensive_requests():
 
 def expensive_changes(admin):
     """The same for an access key that may publish. Publishes the configs that they need."""
-    sealed = admin.post("/v1/seal/dev/costly", b"correct horse", expect=200).json()["sealed"]
+    sealed = admin.post("/v1/encrypt/dev/costly", b"correct horse", expect=200).json()["encrypted"]
     with_value = f"password: {sealed}\n" + "".join(f"key{number}: value\n" for number in range(4_100))  # nearly 64 KiB
     for name in ("sealed", "kept"):
         admin.publish(f"{FOLDER}{name}.yaml", with_value)

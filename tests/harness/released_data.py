@@ -84,7 +84,7 @@ def add_configs(admin):
 def add_secrets(admin):
     """With an encryption key that was rotated, and with the one after it."""
     admin.publish(SECRET, "password=first\n", secret="true")
-    sealed = admin.post("/v1/seal/prod/shop", b"token of the bank", expect=200).json()["sealed"]
+    sealed = admin.post("/v1/encrypt/prod/shop", b"token of the bank", expect=200).json()["encrypted"]
     admin.publish(SEALED, f"token: {sealed}\n")
     admin.post("/v1/encryption/rotate", expect=200)
     retired(admin)

@@ -518,7 +518,7 @@ def test_agent_writes_files_once(reader, admin, key, app, tmp_path):
 
 
 def test_agent_writes_no_value_that_it_may_not_decrypt(node, admin, key, app, tmp_path):
-    sealed = admin.post(f"/v1/seal/dev/{app}", b"correct horse", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", b"correct horse", expect=200).json()["encrypted"]
     admin.publish(key, f"password: {sealed}\n")
     token = admin.post("/v1/keys", {"application": app, "secrets": False}, expect=201).json()["key"]
     command = Command(tmp_path / "other-home", node, CONFIG_CENTER_TOKEN=token)

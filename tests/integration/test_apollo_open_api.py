@@ -217,7 +217,7 @@ def test_pipeline_cannot_see_or_take_over_a_secret_config(node, admin, namespace
 
 
 def test_encrypted_values_stay_encrypted(node, admin, namespace, app, key):
-    sealed = admin.post(f"/v1/seal/dev/{app}", "hunter2", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", "hunter2", expect=200).json()["encrypted"]
     admin.publish(key, f"password={sealed}\n")
     for one in (namespace(), Namespace(node, admin.token, app)):
         one.set("a", "1")

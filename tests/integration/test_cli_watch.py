@@ -36,7 +36,7 @@ def test_command_gets_the_content_that_applications_get(cli, admin, app, key, tm
     """With decrypted values, or that of a gray release."""
     out = tmp_path / "out"
     watch = ["watch", key, "--initial", "--once", "--exec", f"cat > {out}"]
-    sealed = admin.post(f"/v1/seal/dev/{app}", b"correct-horse", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", b"correct-horse", expect=200).json()["encrypted"]
     admin.publish(key, f"password: {sealed}\n".encode())
     cli(*watch)
     assert "correct-horse" in out.read_text() and "SEALED(" not in out.read_text()

@@ -342,7 +342,7 @@ def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
         "change_request_too_many_configs",
         limit=1000,
     )
-    admin.post(f"/v1/seal/dev/{app}", b"x" * (16 * 1024 + 1), expect=413)
+    admin.post(f"/v1/encrypt/dev/{app}", b"x" * (16 * 1024 + 1), expect=413)
 
 
 @pytest.mark.parametrize(

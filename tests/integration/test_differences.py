@@ -157,7 +157,7 @@ def test_secret_config_is_sent_whole_and_is_no_base(admin, application, key, fol
 def test_content_with_decrypted_values_is_sent_whole_and_is_no_base(admin, application, app, key, follower, make_user):
     one, viewer = follower(application), follower(make_user("viewer", application=app))
     one.client.contract = viewer.client.contract = None
-    sealed = admin.post(f"/v1/seal/dev/{app}", "word", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", "word", expect=200).json()["encrypted"]
     admin.publish(key, document("a=1"))
     one.read(), viewer.read()
     for line in (f"password={sealed}\na=2", f"password={sealed}\na=3", "a=4"):

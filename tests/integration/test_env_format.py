@@ -51,7 +51,7 @@ def test_promotion_keeps_the_address_of_the_target(admin, cli, app):
 
 def test_encrypted_value_reaches_only_the_application(node, admin, make_user, app):
     key, password = f"dev/{app}/default/.env", "pa$$ 'word\" #1\nX=1"
-    sealed = admin.post(f"/v1/seal/dev/{app}", password, expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", password, expect=200).json()["encrypted"]
     admin.publish(key, f"PASSWORD={sealed}\n")
     program = Client(node, make_key(admin, app)["key"])
     assert program.post(f"/v1/merged/dev/{app}/default", {}, expect=200).json()["values"] == {"PASSWORD": password}

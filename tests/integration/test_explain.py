@@ -33,7 +33,7 @@ def start_gray(client, key, content, name="canary", **rule):
 
 
 def seal(admin, place, value):
-    return admin.post("/v1/seal/" + place.rsplit("/", 1)[0], value, expect=200).json()["sealed"]
+    return admin.post("/v1/encrypt/" + place.rsplit("/", 1)[0], value, expect=200).json()["encrypted"]
 
 
 def reveals(admin, place):
@@ -274,13 +274,13 @@ def test_secret_values_are_shown_only_on_request_and_audited(admin, cli, make_us
 
     application = place.rsplit("/", 1)[0]
     assert cli("secret", "decrypt", application, sealed).stdout == 'a: "b"\n'
-    viewer.post(f"/v1/unseal/{application}", {"sealed": sealed}, expect=403)
-    admin.post(f"/v1/unseal/{application}-other", {"sealed": sealed}, expect=400)
+    viewer.post(f"/v1/decrypt/{application}", {"encrypted": sealed}, expect=403)
+    admin.post(f"/v1/decrypt/{application}-other", {"encrypted": sealed}, expect=400)
 
 
 def test_encrypted_profile_is_reported(admin, place, key):
     admin.publish(key, f"a: 1\nspring.profiles.include: {seal(admin, place, b'eu')}\n".encode())
-    assert explain(admin, place, "a")["unread"] == [{"name": key, "reason": "sealed_directive"}]
+    assert explain(admin, place, "a")["unread"] == [{"name": key, "reason": "encrypted_directive"}]
 
 
 def test_check_names_passwords_in_plain_text(admin, place, key):

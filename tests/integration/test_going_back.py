@@ -139,7 +139,7 @@ def test_a_plain_rollback_does_not_pass_over_a_newer_gray_release(admin, cli, ke
 
 def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user, app):
     key = f"dev/{app}/default/a.yaml"
-    sealed = admin.post(f"/v1/seal/dev/{app}", b"the-new-one", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", b"the-new-one", expect=200).json()["encrypted"]
     admin.publish(key, b"pool: 5\npassword: the-old-one\napi-token: first-token\n")
     admin.publish(key, f"pool: 1\npassword: {sealed}\napi-token: second-token\n".encode())
     told = cli("rollback", key, expect=2).stderr

@@ -743,12 +743,12 @@ def test_variables_can_name_an_instance(node, admin, instance, key, tmp_path):
 
 def test_single_encrypted_values_stay_encrypted(admin, instance, key, make_user):
     """The user who changes the gray release has seen them in plain text."""
-    sealed = admin.post(f"/v1/seal/dev/{instance.app}", b"correct horse", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{instance.app}", b"correct horse", expect=200).json()["encrypted"]
     start(admin, key, content=f"color=gray\npassword={sealed}\n".encode())
     assert instance.native() == b"color=gray\npassword=correct horse\n"
     shown = admin.read(key, gray="canary").text
     assert "correct horse" in shown
-    published = admin.get(config(key), query={"gray": "canary"}, headers={"X-Config-Values": "sealed"}, expect=200).text
+    published = admin.get(config(key), query={"gray": "canary"}, headers={"X-Config-Values": "encrypted"}, expect=200).text
     assert published == f"color=gray\npassword={sealed}\n"
     admin.put(gray(key), {"content": shown.replace("gray", "grey")}, query={"gray": "canary"}, expect=200)
     assert instance.native() == b"color=grey\npassword=correct horse\n"

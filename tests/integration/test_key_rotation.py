@@ -19,7 +19,7 @@ HOOK = "https://hooks.example.org/with-a-token"
 
 def fill(admin):
     """One of each kind of encrypted item. Returns an encrypted value, a change request and an access key."""
-    value = admin.post("/v1/seal/dev/shop", b"correct-horse", expect=200).json()["sealed"]
+    value = admin.post("/v1/encrypt/dev/shop", b"correct-horse", expect=200).json()["encrypted"]
     for version in (1, 2):
         admin.publish(SECRET, f"{version} {value}", secret="true")
         admin.publish(VALUES, f"{PADDING}version={version}\npassword={value}\n")
@@ -45,7 +45,7 @@ def first_release(admin, key):
     """With its value decrypted: old releases are sent as they are stored."""
     text = admin.read(key, version=1).text
     (value,) = re.findall(r"SEALED\(.*\)", text)
-    return text.replace(value, admin.post("/v1/unseal/dev/shop", {"sealed": value}, expect=200).json()["value"])
+    return text.replace(value, admin.post("/v1/decrypt/dev/shop", {"encrypted": value}, expect=200).json()["value"])
 
 
 def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
@@ -71,7 +71,7 @@ def test_nothing_needs_the_old_key_after_a_rotation(make_node, tmp_path):
     assert has_reason(
         admin.put(config(VALUES), f"password={value}\n".encode(), expect=400), "sealed_value_out_of_scope"
     )
-    (renewed,) = re.findall(r"SEALED\(.*\)", admin.get(config(VALUES), headers={"X-Config-Values": "sealed"}).text)
+    (renewed,) = re.findall(r"SEALED\(.*\)", admin.get(config(VALUES), headers={"X-Config-Values": "encrypted"}).text)
     assert renewed != value and admin.publish(VALUES, admin.read(VALUES).body)["unchanged"]
 
     del node.settings["security_previous_encryption_key"]

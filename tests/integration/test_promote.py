@@ -335,7 +335,7 @@ def test_promotion_does_not_confirm_a_guess_of_a_value_in_the_target(admin, make
 
     def publish(client, key, value):
         place = "/".join(key.split("/")[:2])
-        sealed = client.post(f"/v1/seal/{place}", value.encode(), expect=200).json()["sealed"]
+        sealed = client.post(f"/v1/encrypt/{place}", value.encode(), expect=200).json()["encrypted"]
         client.publish(key, f"pin: {sealed}\n".encode(), force="true")
 
     publish(admin, target, "4711")

@@ -69,7 +69,7 @@ def test_marks_emergencies_gray_releases_and_rollbacks(admin, cli, app, key):
 
 def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
     own, secret, other = f"dev/{app}/default/a.yaml", f"dev/{app}/default/s.yaml", f"dev/x{app}/default/a.yaml"
-    sealed = admin.post(f"/v1/seal/dev/{app}", b"hunter2", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/dev/{app}", b"hunter2", expect=200).json()["encrypted"]
     admin.publish(secret, b"token: public-once\n")
     admin.publish(secret, b"token: hidden\n", secret="true")
     publish_together(admin, {other: "a: 1\n", own: "password: hunter1\n"})

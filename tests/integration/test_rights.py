@@ -166,8 +166,8 @@ MAY = {
     ("GET", "/v1/backups"): OPERATORS,
     ("GET", "/v1/encryption"): OPERATORS,
     ("POST", "/v1/encryption/rotate"): OPERATORS,
-    ("POST", "/v1/seal/{env}/{app}"): WRITERS,
-    ("POST", "/v1/unseal/{env}/{app}"): {"key", "admin"},
+    ("POST", "/v1/encrypt/{env}/{app}"): WRITERS,
+    ("POST", "/v1/decrypt/{env}/{app}"): {"key", "admin"},
 }
 
 # All that an auditor may do beyond any user.

@@ -80,7 +80,7 @@ NOT_COMPARED |= {("GET", "/v1/cluster"), ("POST", "/v1/keys"), ("GET", "/openapi
 
 
 # Besides reads, these decrypt values. The others treat them as text.
-DECRYPT_VALUES = ("/v1/configs", "/v1/drafts", "/v1/promote", "/v1/import", "/v1/unseal", "/v1/txn", "/nacos/v1/cs")
+DECRYPT_VALUES = ("/v1/configs", "/v1/drafts", "/v1/promote", "/v1/import", "/v1/decrypt", "/v1/txn", "/nacos/v1/cs")
 
 
 def is_compared(route, kind):
@@ -134,7 +134,7 @@ class Twin:
         if self.kind == "configs":
             return self.secrets[number]
         value = self.secrets[number].split()[-1]  # short ones are padded to the same size
-        return f"a: {self.admin.post('/v1/seal/' + place, value, expect=200).json()['sealed']}\n"
+        return f"a: {self.admin.post('/v1/encrypt/' + place, value, expect=200).json()['encrypted']}\n"
 
     def new_application(self, with_key):
         """With a secret in each place that can have one."""

@@ -600,14 +600,15 @@ def test_set_takes_the_output_of_seal(node, admin, cli, tmp_path):
         env={**cli.environment(), "PATH": f"{tmp_path}:/usr/bin:/bin"},
     )
     assert admin.get(config(key), expect=200).text == f"db:\n  password: {json.dumps(PASSWORD)}  # of the database\n"
-    assert "SEALED(" in admin.get(config(key), headers={"X-Config-Values": "sealed"}, expect=200).text
+    assert "SEALED(" in admin.get(config(key), headers={"X-Config-Values": "encrypted"}, expect=200).text
+    assert "SEALED(" in admin.get(config(key), headers={"X-Config-Values": "sealed"}, expect=200).text, "as in 1.x"
 
 
 def test_programs_can_read_single_values_as_published(admin, viewer, with_value):
     published = viewer.get(config(with_value), expect=200).body
     for query in ({}, {"consistency": "strong"}, {"after": "0"}, {"after": "0", "wait": "1s"}):
         assert (
-            admin.get(config(with_value), query=query, headers={"X-Config-Values": "sealed"}, expect=200).body
+            admin.get(config(with_value), query=query, headers={"X-Config-Values": "encrypted"}, expect=200).body
             == published
         ), query
 
@@ -664,7 +665,7 @@ WAYS_TO_PUBLISH = {
 
 @pytest.mark.parametrize("way", WAYS_TO_PUBLISH)
 def test_no_user_replaces_an_encrypted_value_with_plain_text_by_mistake(admin, make_user, app, with_value, way):
-    sealed = admin.get(config(with_value), headers={"X-Config-Values": "sealed"}, expect=200).text
+    sealed = admin.get(config(with_value), headers={"X-Config-Values": "encrypted"}, expect=200).text
     for content in ("pool: 20\npassword: staple\n", sealed.replace("password:", "# password:") + "password: staple\n"):
         for client in (admin, make_user("publisher", application=app)):
             refused = WAYS_TO_PUBLISH[way](client, with_value, content)
@@ -683,11 +684,11 @@ def test_drafts_can_contain_encrypted_values(admin, make_user, app, with_value):
 
 def test_encrypted_value_belongs_to_its_application(admin, make_user, app, key, with_value):
     """Users who can publish in other places could otherwise read it there."""
-    sealed = admin.get(config(with_value), headers={"X-Config-Values": "sealed"}, expect=200).body
+    sealed = admin.get(config(with_value), headers={"X-Config-Values": "encrypted"}, expect=200).body
     refused = admin.put(config(f"staging/{app}/default/application.yaml"), sealed, expect=400)
     assert has_reason(refused, "sealed_value_out_of_scope", line=2, scope=f"staging/{app}")
-    make_user("viewer", application=app).post(f"/v1/seal/dev/{app}", b"x", expect=403)
+    make_user("viewer", application=app).post(f"/v1/encrypt/dev/{app}", b"x", expect=403)
 
 
 def test_value_in_the_quotes_of_json_is_not_encrypted(admin, app):
-    admin.post(f"/v1/seal/dev/{app}", '"hunter2"', headers={"Content-Type": "application/json"}, expect=400)
+    admin.post(f"/v1/encrypt/dev/{app}", '"hunter2"', headers={"Content-Type": "application/json"}, expect=400)

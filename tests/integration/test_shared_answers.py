@@ -179,7 +179,7 @@ def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publi
     publish("password=hunter2")
     assert sees(user.token) == {True}
     if sealed:
-        value = admin.post(f"/v1/seal/dev/{app}", b"hunter2", expect=200).json()["sealed"]
+        value = admin.post(f"/v1/encrypt/dev/{app}", b"hunter2", expect=200).json()["encrypted"]
         publish(f"password={value}")
     else:
         publish("password=hunter2", secret="true")
@@ -198,7 +198,7 @@ def test_secrets_reach_only_callers_who_may_see_them_now(node, admin, app, publi
 @pytest.mark.parametrize("sealed", [False, True], ids=["secret config", "sealed value"])
 def test_each_reveal_from_a_shared_answer_is_audited(admin, app, publish, new_key, make_user, ask, sealed):
     if sealed:
-        publish("password=" + admin.post(f"/v1/seal/dev/{app}", b"hunter2", expect=200).json()["sealed"])
+        publish("password=" + admin.post(f"/v1/encrypt/dev/{app}", b"hunter2", expect=200).json()["encrypted"])
     else:
         publish("password=hunter2", secret="true")
     user, key = make_user("admin", application=app), new_key()

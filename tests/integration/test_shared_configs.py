@@ -67,7 +67,7 @@ def test_members_change_their_config_and_only_read_the_others(team, env, app):
 
 def test_owning_a_config_reveals_no_secret(admin, team, env):
     admin.post(f"/v1/teams/{team.name}/grants", {"role": "secrets", "team": team.name}, expect=200)
-    sealed = team.li.post(f"/v1/seal/{env}/{SHARED}", "hunter2", expect=200).json()["sealed"]
+    sealed = team.li.post(f"/v1/encrypt/{env}/{SHARED}", "hunter2", expect=200).json()["encrypted"]
     team.li.publish(team.owned, f"password: {sealed}\n".encode())
     assert b"hunter2" not in team.li.read(team.owned).body
 
@@ -217,7 +217,7 @@ def listed_keys(client, place):
 
 
 def test_inherited_keys_are_listed_beside_the_own_ones(admin, cli, env, app):
-    sealed = admin.post(f"/v1/seal/{env}/{SHARED}", "hunter2", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/{env}/{SHARED}", "hunter2", expect=200).json()["encrypted"]
     admin.publish(f"{env}/{SHARED}/default/application.yaml", f"a: 1\nb: 2\nhosts: [x, z]\np: {sealed}\n".encode())
     admin.publish(f"{env}/{app}/default/application.yaml", b"b: 3\nc: 4\nhosts: [w]\n")
     assert listed_keys(admin, f"{env}/{app}") == {

@@ -38,7 +38,7 @@ def test_role_for_one_application_does_not_promote_an_environment(admin, make_us
 
 
 def test_copy_has_all_configs_in_one_revision_and_keeps_secrets(admin, cli, app, source):
-    sealed = admin.post(f"/v1/seal/{source}/{app}", b"horse", expect=200).json()["sealed"]
+    sealed = admin.post(f"/v1/encrypt/{source}/{app}", b"horse", expect=200).json()["encrypted"]
     admin.publish(f"{source}/{app}/default/a.yaml", f"password: {sealed}\n".encode())
     admin.publish(f"{source}/{app}/east/b.yaml", b"token: battery\n", secret="true")
     assert f"{app}/{app}/east/b.yaml" in cli("env", "add", app, "--from", source, "--dry-run").stdout

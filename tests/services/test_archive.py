@@ -91,7 +91,7 @@ def test_does_not_serve_a_config_that_the_nodes_have_forgotten(place, tmp_path):
 
 def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
     _, _, admin = place(**FORGETFUL)
-    value = admin.post("/v1/seal/dev/shop", b"correct-horse", expect=200).json()["sealed"]
+    value = admin.post("/v1/encrypt/dev/shop", b"correct-horse", expect=200).json()["encrypted"]
     admin.publish(KEY, f"a: {value}\n")
     admin.publish(KEY, "a: secret\n", secret="true", force="true")
     admin.put("/v1/gray/" + KEY, {"content": "a: gray\n"}, query={"gray": "canary"}, expect=201)
@@ -102,7 +102,7 @@ def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
     (use,) = retired(admin)["uses"]
     assert use["archived"] == 5
     renewed = admin.read(KEY, version=1).text.split()[1]
-    assert admin.post("/v1/unseal/dev/shop", {"sealed": renewed}, expect=200).json()["value"] == "correct-horse"
+    assert admin.post("/v1/decrypt/dev/shop", {"encrypted": renewed}, expect=200).json()["value"] == "correct-horse"
     assert admin.read(KEY, version=2).text == "a: secret\n"
     assert verified(admin, tmp_path)["equal"]
 

@@ -35,7 +35,7 @@ export const readPublished = (path: ConfigKey) =>
   read(
     api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", {
       // What is encrypted in it stays so when it is published again.
-      params: { path: { ...path }, header: { "X-Config-Values": "sealed" } },
+      params: { path: { ...path }, header: { "X-Config-Values": "encrypted" } },
       parseAs: "text",
     }),
     "X-Config-Version",

@@ -59,7 +59,7 @@ export const grayTextQuery = ({ key, name, revision }: Pick<Gray, "key" | "name"
   queryFn: () =>
     ask(
       api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", {
-        params: { path: { ...parseKey(key) }, query: { gray: name }, header: { "X-Config-Values": "sealed" } },
+        params: { path: { ...parseKey(key) }, query: { gray: name }, header: { "X-Config-Values": "encrypted" } },
         parseAs: "text",
       }),
     ) as Promise<string>,

@@ -149,10 +149,10 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
                          R"("30s")"),
       if_none_match_header<&T::if_none_match>(), last_event_id_header<&T::last_event_id>(),
       header_param<&T::value_mode>("X-Config-Values",
-                            "sealed: return encrypted values in their encrypted form, even to readers with permission "
+                            "encrypted: return encrypted values as ciphertext, even to readers with permission "
                             "to see them. Use this to change a config and publish it again.",
-                            R"("sealed")")
-          .schema(R"({"enum": ["sealed"]})"),
+                            R"("encrypted")")
+          .schema(R"({"enum": ["encrypted"]})"),
       header_param<&T::dictionary_hash>(
           "Available-Dictionary",
           "The SHA-256 of a content of this config that the client has, in Base64 between colons. With "
@@ -247,14 +247,14 @@ RecordDescriptor describe(TypeTag<EncryptValueRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<EncryptValueResponse> tag) {
-  return make_record(tag, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"},
-                member<&EncryptValueResponse::ciphertext>("sealed", "SEALED(…); different each time"));
+  return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"},
+                member<&EncryptValueResponse::ciphertext>("encrypted", "SEALED(…); different each time"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueRequest> tag) {
   using T = DecryptValueRequest;
-  return make_record(tag, {.example = R"json({"sealed": "SEALED(AQAAAGm0…)"})json"}, environment_path_param<&T::environment>(),
-                application_path_param<&T::application>(), member<&T::ciphertext>("sealed", "The complete text SEALED(…)"));
+  return make_record(tag, {.example = R"json({"encrypted": "SEALED(AQAAAGm0…)"})json"}, environment_path_param<&T::environment>(),
+                application_path_param<&T::application>(), member<&T::ciphertext>("encrypted", "The complete text SEALED(…)"));
 }
 
 RecordDescriptor describe(TypeTag<DecryptValueResponse> tag) {

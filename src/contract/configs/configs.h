@@ -84,7 +84,7 @@ struct ReadConfigRequest {
   std::string dictionary_hash{}, dictionary_id{};
 };
 RecordDescriptor describe(TypeTag<ReadConfigRequest>);
-inline constexpr const char* kValueModeEncrypted = "sealed";
+inline constexpr const char* kValueModeEncrypted = "encrypted";
 
 inline constexpr ResponseSpec kConfigNotModified{
     304, "The client has the latest release, or no newer one was published in time",
@@ -248,8 +248,8 @@ RecordDescriptor describe(TypeTag<EncryptValueResponse>);
 
 inline constexpr Operation<EncryptValueRequest, EncryptValueResponse> kEncryptValue{
     {.method = Method::post,
-     .path = "/v1/seal/{env}/{app}",
-     .id = "sealValue",
+     .path = "/v1/encrypt/{env}/{app}",
+     .id = "encryptValue",
      .tag = "Configs",
      .summary = "Encrypt a single value for use in a config",
      .description = "The response is a text that represents the value in configs of this application and environment. "
@@ -274,8 +274,8 @@ RecordDescriptor describe(TypeTag<DecryptValueResponse>);
 
 inline constexpr Operation<DecryptValueRequest, DecryptValueResponse> kDecryptValue{
     {.method = Method::post,
-     .path = "/v1/unseal/{env}/{app}",
-     .id = "unsealValue",
+     .path = "/v1/decrypt/{env}/{app}",
+     .id = "decryptValue",
      .tag = "Configs",
      .summary = "Decrypt a single value of a config",
      .description = "Requires the permission reveal for this application and environment. It is audited.",

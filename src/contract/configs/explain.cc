@@ -83,7 +83,7 @@ RecordDescriptor describe(TypeTag<UnreadableSource> tag) {
   return make_record(tag, {.name = "UnreadSource"}, member<&T::name>("name", "The config, or environment/application"),
                 member<&T::reason>("reason",
                                    "secret: the caller may not see this config. shared_application: the caller may "
-                                   "not read the shared application. sealed_directive: an encrypted value in this "
+                                   "not read the shared application. encrypted_directive: an encrypted value in this "
                                    "config selects profiles or imports"));
 }
 

@@ -69,7 +69,7 @@ RecordDescriptor describe(TypeTag<UnreadableSource>);
 // The values of UnreadableSource::reason.
 inline constexpr const char* kUnreadableSecret = "secret";
 inline constexpr const char* kUnreadableSharedApplication = "shared_application";
-inline constexpr const char* kUnreadableDirective = "sealed_directive";
+inline constexpr const char* kUnreadableDirective = "encrypted_directive";
 
 struct InstanceSummary {
   std::string name, ip;

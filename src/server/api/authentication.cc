@@ -247,7 +247,8 @@ ReleasePtr try_fast_read(service::ServiceContext& services, const http::Request&
 }
 
 bool requests_encrypted_values(const http::Request& request) {
-  return request.header(kConfigValuesHeader) == "sealed";
+  // Programs of 1.x send "sealed". Ignoring it would hand them plaintext where they expect ciphertext.
+  return request.header(kConfigValuesHeader) == "encrypted" || request.header(kConfigValuesHeader) == "sealed";
 }
 
 void mark_if_stale(const service::ServiceContext& services, http::Response& response) {

@@ -245,7 +245,7 @@ TEST(OpenApi, DescribesTheResponsesOfEveryOperationIncludingErrors) {
     const bool open = security != nullptr && security->as_array().empty();
     if (!open) EXPECT_TRUE(responses.contains("401")) << operation.name();
     const bool changes = operation.method != "get" && operation.method != "head" && !open && operation.path != "/v1/watch" &&
-                         operation.path != "/v1/seal/{env}/{app}" && operation.path != "/v1/unseal/{env}/{app}";
+                         operation.path != "/v1/encrypt/{env}/{app}" && operation.path != "/v1/decrypt/{env}/{app}";
     if (changes) EXPECT_TRUE(responses.contains("504")) << operation.name() << " waits for the log";
   }
 }

@@ -18,7 +18,7 @@ const overriddenBy = { priority: "priority", list: "list", gray: "by_gray", clus
 const unreadBecause = {
   secret: "unread_secret",
   shared_application: "unread_shared",
-  sealed_directive: "unread_directive",
+  encrypted_directive: "unread_directive",
 } as const;
 const wordFor = <T,>(words: Record<string, T>, name = "") => words[name];
 

@@ -30,7 +30,7 @@ async function read(content: Content): Promise<string> {
   if ("version" in content) return (await releaseQuery(path, content.version).queryFn()).content;
   if (!("percent" in content)) return (await readDraft(path)).text;
   const query = { gray: content.name, min_revision: content.revision };
-  const params = { path, query, header: { "X-Config-Values": "sealed" as const } };
+  const params = { path, query, header: { "X-Config-Values": "encrypted" as const } };
   return (await ask(api.GET("/v1/configs/{env}/{app}/{cluster}/{name}", { params, parseAs: "text" }))) ?? "";
 }
 
