@@ -261,7 +261,7 @@ test("10,000 configs are loaded in pages, and each is found by its name", async 
   const name = (index: number) => `service-${String(index).padStart(5, "0")}.properties`;
   for (let start = 0; start < 10_000; start += 1000) {
     const configs = Array.from({ length: 1000 }, (_, index) => ({
-      key: `dev/large/default/${name(start + index)}`,
+      address: `dev/large/default/${name(start + index)}`,
       content: `a=${index}\n`,
     }));
     await node.ask("POST", "configs", { configs });

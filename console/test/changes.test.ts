@@ -80,7 +80,7 @@ test("one proposes, another comments on a line, sends back, approves and publish
 test("an approved request is published for some instances first, then for all", async () => {
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", {
     title: "Larger pool",
-    configs: [{ key, content: "pool:\n  size: 60\n  wait: 5\n" }],
+    configs: [{ address: key, content: "pool:\n  size: 60\n  wait: 5\n" }],
   });
   const page = await console.open(`/changes/${number}`, as("ben"));
   await page.getByRole("button", { name: "Approve" }).click();
@@ -133,7 +133,7 @@ test("a rollback and a deletion of several configs are proposed where changes ne
 });
 
 test("an edit does not replace contents that another user has saved meanwhile, and stays on the page", async () => {
-  const contents = (size: number) => ({ configs: [{ key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
+  const contents = (size: number) => ({ configs: [{ address: key, content: `pool:\n  size: ${size}\n  wait: 5\n` }] });
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Pool", ...contents(70) });
   const page = await console.open(`/changes/${number}`, as("anna"));
   await page.getByRole("button", { name: "Edit" }).click();
@@ -152,7 +152,7 @@ test("an edit does not replace contents that another user has saved meanwhile, a
 test("the diff comes first, and the only main button is the next step", async (t) => {
   const fleet = await new Fleet(node, key).start(1);
   t.after(() => fleet.stop());
-  const configs = [{ key, content: "pool:\n  size: 90\n" }];
+  const configs = [{ address: key, content: "pool:\n  size: 90\n" }];
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Steps", configs });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const main = page.locator("main .mantine-Button-root:is([data-variant=filled], :not([data-variant]))");
@@ -179,7 +179,7 @@ test("the diff comes first, and the only main button is the next step", async (t
   await main.getByText("Publish to all").click();
   await page.getByRole("dialog").getByRole("button", { name: "Publish" }).click();
   await page.getByText("Published", { exact: true }).waitFor();
-  assert.deepEqual((await node.ask<{ items: object[] }>("GET", `gray?key=${key}`)).items, []);
+  assert.deepEqual((await node.ask<{ items: object[] }>("GET", `gray?address=${key}`)).items, []);
 });
 
 test("the user who created a pipeline's access key is told why that rules out approving", async () => {
@@ -189,7 +189,7 @@ test("the user who created a pipeline's access key is told why that rules out ap
     role: "publisher",
     name: "shop-ci",
   });
-  const request = { title: "From Git", configs: [{ key, content: "pool:\n  size: 95\n" }] };
+  const request = { title: "From Git", configs: [{ address: key, content: "pool:\n  size: 95\n" }] };
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", request, pipeline.key);
   const page = await console.open(`/changes/${number}`);
   await page.getByText("You created the access key that submitted this change").waitFor();
@@ -197,7 +197,7 @@ test("the user who created a pipeline's access key is told why that rules out ap
 
 test("older closed requests are loaded with Show more", async () => {
   for (let count = 0; count <= 100; count++) {
-    const configs = [{ key: "prod/shop/default/closed.txt", content: String(count), format: "text" }];
+    const configs = [{ address: "prod/shop/default/closed.txt", content: String(count), format: "text" }];
     const opened = { title: `Closed ${count}`, configs };
     const { number } = await node.ask<{ number: number }>("POST", "change-requests", opened);
     await node.ask("POST", `change-requests/${number}/reviews`, { verdict: "withdraw" });
@@ -213,14 +213,14 @@ test("older closed requests are loaded with Show more", async () => {
 
 test("a request that needs no approval and has none is not shown as approved", async () => {
   await node.ask("PUT", "environments/dev", { approvals: 0 });
-  const configs = [{ key: "dev/shop/default/optional.yaml", content: "a: 1\n" }];
+  const configs = [{ address: "dev/shop/default/optional.yaml", content: "a: 1\n" }];
   await node.ask("POST", "change-requests", { title: "Unreviewed", configs });
   const page = await console.open("/changes");
   await page.getByRole("row", { name: "Unreviewed" }).getByText("Review optional").waitFor();
 });
 
 test("the author is not told to wait for an approval that is not needed", async () => {
-  const configs = [{ key: "dev/free/default/a.yaml", content: "pool: 6\n" }];
+  const configs = [{ address: "dev/free/default/a.yaml", content: "pool: 6\n" }];
   await node.publish("dev/free/default/a.yaml", "pool: 5\n");
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "Optional", configs });
   const page = await console.open(`/changes/${number}`);

@@ -66,7 +66,7 @@ export const manyApplications = Array.from({ length: 300 }, (_, at) => `unit-${S
 export async function addManyApplications(server: Server) {
   for (const environment of ["dev", "prod"]) {
     const configs = manyApplications.map((application) => ({
-      key: `${environment}/${application}/default/service.yaml`,
+      address: `${environment}/${application}/default/service.yaml`,
       content: `pool:\n  size: 10\nredis:\n  host: redis.${environment}.example\n  timeout: 200\n`,
     }));
     await server.ask("POST", "configs", { configs });

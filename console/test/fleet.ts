@@ -26,7 +26,7 @@ export class Fleet {
     await eventually("all instances are listed", async () => {
       const { items } = await this.node.ask<{ items: { instances: number }[] }>(
         "GET",
-        `instances/counts?key=${this.key}`,
+        `instances/counts?address=${this.key}`,
       );
       return items.reduce((sum, { instances }) => sum + instances, 0) >= count;
     });
@@ -43,14 +43,14 @@ export class Fleet {
     const config = await this.send(name, `configs/${this.key}`);
     const revision = Number(config.headers.get("X-Config-Revision"));
     const verdict = (await config.text()).includes("pool: 0") ? { state: "refused", reason } : { state: "applied" };
-    await this.send(name, "instances/reports", { ...verdict, configs: [{ key: this.key, revision }] });
+    await this.send(name, "instances/reports", { ...verdict, configs: [{ address: this.key, revision }] });
     return revision;
   }
 
   private async follow(name: string, revision: number) {
     try {
       for (;;) {
-        await (await this.send(name, "watch", { wait: "30s", items: [{ key: this.key, revision }] })).text();
+        await (await this.send(name, "watch", { wait: "30s", items: [{ address: this.key, revision }] })).text();
         revision = await this.take(name);
       }
     } catch (error) {

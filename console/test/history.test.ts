@@ -85,7 +85,7 @@ test("going back abandons a newer gray release, and names the shared config that
   assert.deepEqual(await violations(page), []);
   await dialog.getByRole("button", { name: "Roll back 1 config" }).click();
   await page.getByText("1 config was rolled back").waitFor();
-  assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", `gray?key=${key}`)).items, []);
+  assert.deepEqual((await node.ask<{ items: unknown[] }>("GET", `gray?address=${key}`)).items, []);
 });
 
 test("a password in clear text leads to its config, which says that it comes from Git", async () => {

@@ -91,7 +91,7 @@ async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) 
   await anna("POST", "change-requests", {
     title: said.smaller,
     description: said.why,
-    configs: [{ key: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
+    configs: [{ address: "prod/shop/default/application.yaml", content: shop("prod", { pool: 3, timeout: 500 }) }],
   });
   setMinutesAgo(0);
   return Promise.all([limits, "prod/shop/default/application.yaml"].map((key) => new Fleet(node, key).start(10)));

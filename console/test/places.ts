@@ -84,7 +84,7 @@ export async function fill(node: Server) {
   await node.ask("PUT", `drafts/${one}`, "server:\n  port: 82\n");
   await node.ask("PUT", `gray/${one}?gray=canary`, { content: "server:\n  port: 83\n", percent: 50 });
   await node.ask("PUT", "schemas/*/shop/*/application.yaml", { type: "object" });
-  const change = { key: "staging/shop/default/features.properties", content: "a=2\n" };
+  const change = { address: "staging/shop/default/features.properties", content: "a=2\n" };
   await node.ask("POST", "change-requests", { title: "t1", configs: [change] });
   await node.ask("PUT", "notifications/subscriptions/team", { address: "http://192.0.2.1/" });
   await node.addUser("lin", "a-long-password-1", { role: "developer", application: "shop" });

@@ -19,7 +19,7 @@ const keyOf = (number: number) => `prod/unit-${String(number).padStart(3, "0")}/
 
 async function raised(number: number, timeout = 500) {
   const key = keyOf(number);
-  return { key, content: (await node.ask<string>("GET", `configs/${key}`)).replace("200", String(timeout)) };
+  return { address: key, content: (await node.ask<string>("GET", `configs/${key}`)).replace("200", String(timeout)) };
 }
 
 const open = async (configs: object[]) =>
@@ -71,9 +71,9 @@ test("Approve waits for the difference", async () => {
 });
 
 test("a thread stands at its line, moves with it, and is outdated when the line changes", async () => {
-  const { key, content } = await raised(30);
-  const number = await open([{ key, content }]);
-  const correct = (text: string) => node.ask("PUT", `change-requests/${number}`, { configs: [{ key, content: text }] });
+  const { address: key, content } = await raised(30);
+  const number = await open([{ address: key, content }]);
+  const correct = (text: string) => node.ask("PUT", `change-requests/${number}`, { configs: [{ address: key, content: text }] });
   const page = await console.open(`/changes/${number}`, as("ben"));
   const line = content.split("\n").findIndex((each) => each.includes("500")) + 1;
   await page.locator(".cm-merge-b .cm-lineNumbers .cm-gutterElement", { hasText: String(line) }).click();

@@ -144,7 +144,7 @@ test("drafts and change requests are rolled out too, and lead to the picture", a
   await page.getByRole("button", { name: "1 draft" }).click();
   await confirm();
 
-  const configs = [{ key: (await running(t, "staging", "news", 2, { name: "b.yaml" })).key, content: "pool: 7\n" }];
+  const configs = [{ address: (await running(t, "staging", "news", 2, { name: "b.yaml" })).key, content: "pool: 7\n" }];
   const { number } = await node.ask<{ number: number }>("POST", "change-requests", { title: "More", configs });
   await page.goto(`${console.url}/console/changes/${number}`);
   await page.getByRole("button", { name: "Publish" }).click();
@@ -158,7 +158,7 @@ test("a rollout that the leader has paused shows its problem, and offers the thr
   const page = await console.open("/apps");
   // The leader needs a lost instance for this, which takes many seconds.
   await page.route(/v1\/gray\?key/, async (route) => {
-    const { items } = await node.ask<{ items: object[] }>("GET", `gray?key=${key}`);
+    const { items } = await node.ask<{ items: object[] }>("GET", `gray?address=${key}`);
     await route.fulfill({ json: { items: items.map((one) => ({ ...one, held: true, problem: "wiki-1 is lost" })) } });
   });
   await page.goto(`${console.url}/console${path}?tab=gray`);
@@ -192,7 +192,7 @@ test("the form shows whom the rule selects, warns at none, and starts with the t
   await page.keyboard.type("wait: 1");
   await form.getByRole("button", { name: "Start a gray release" }).click();
   await page.getByRole("group", { name: "New content" }).getByRole("img", { name: "mail-3: applied" }).waitFor();
-  const { items } = await node.ask<{ items: { percent: number; members: string[] }[] }>("GET", `gray?key=${key}`);
+  const { items } = await node.ask<{ items: { percent: number; members: string[] }[] }>("GET", `gray?address=${key}`);
   assert.deepEqual([items[0]?.percent, items[0]?.members], [0, ["mail-3"]]);
 });
 
@@ -201,13 +201,13 @@ test("the preview names the instances that then get the content, also beside oth
   await node.ask("PUT", `gray/${key}?gray=first`, { content: "pool: 1\n", percent: 30 });
   await node.ask("PUT", `gray/${key}?gray=named`, { content: "pool: 2\n", members: ["bank-1", "bank-2", "bank-3"] });
   const preview = await node.ask<{ items: { name: string; selected: boolean }[] }>("POST", "gray/preview", {
-    keys: [key],
+    configs: [key],
     name: "second",
     percent: 70,
   });
   await node.ask("PUT", `gray/${key}?gray=second`, { content: "pool: 3\n", percent: 70 });
   for (const { name } of preview.items) await fleet.take(name);
-  const { items } = await node.ask<{ items: { instance: string; gray: string }[] }>("GET", `instances?key=${key}`);
+  const { items } = await node.ask<{ items: { instance: string; gray: string }[] }>("GET", `instances?address=${key}`);
   const got = items.filter(({ gray }) => gray === "second").map(({ instance }) => instance);
   assert.ok(got.length >= 10, `${got.length} instances`);
   assert.deepEqual(

@@ -26,7 +26,7 @@ const sizeIn = async (key: string) => Number(/size: (\d+)/.exec(await live(key))
 // In one revision, which it returns.
 async function setSize(keys: string[], size: number, comment = "") {
   const configs = await Promise.all(
-    keys.map(async (key) => ({ key, content: (await live(key)).replace(/size: \d+/, `size: ${size}`) })),
+    keys.map(async (key) => ({ address: key, content: (await live(key)).replace(/size: \d+/, `size: ${size}`) })),
   );
   return (await node.ask<{ revision: number }>("POST", `configs?comment=${comment}`, { configs })).revision;
 }

@@ -29,11 +29,17 @@ struct FieldDescriptor {
   Location location = Location::body;
   Presence presence = Presence::required;
   std::string_view name, description;
+  std::string_view former_name{};  // see FieldBuilder::formerly()
+  bool writes_former_name = false;
   std::string_view schema_keywords;  // JSON: further keywords of its schema
   std::string_view example;   // JSON: of a parameter
   const Codec* codec = nullptr;
   const RecordDescriptor* flattened_record = nullptr;
   void* (*get_member)(void* owner) = nullptr;  // the member of this struct
+
+  bool accepts_name(std::string_view candidate) const {
+    return candidate == name || (!former_name.empty() && candidate == former_name);
+  }
 };
 
 struct RecordDescriptor {
@@ -63,6 +69,16 @@ struct FieldBuilder {
   // Further keywords of its schema, as JSON: {"maximum": 10}. They only describe: the service checks the values.
   FieldBuilder schema(std::string_view schema_keywords) && {
     field.schema_keywords = schema_keywords;
+    return *this;
+  }
+  // Also reads this member of a body under the name that it had in 1.x. If both are present, the current name wins.
+  FieldBuilder formerly(std::string_view name) && {
+    field.former_name = name;
+    return *this;
+  }
+  // Also writes the member under its former name, which the schema marks as deprecated. Requires formerly().
+  FieldBuilder write_both_names() && {
+    field.writes_former_name = true;
     return *this;
   }
   // In place of the usual Type. Requires: it is for the C++ type of the member.

@@ -119,7 +119,7 @@ def questions(cluster, records):
     client, bars = cluster.client(asked.number), []
     for what, path in (("a page", "/v1/instances"), ("the count", "/v1/instances/counts")):
         answer = {}
-        took, used = costs(roles, lambda: answer.update(client.get(path, query={"key": KEY}, expect=200).json()))
+        took, used = costs(roles, lambda: answer.update(client.get(path, query={"address": KEY}, expect=200).json()))
         assert "missing_nodes" not in answer, answer["missing_nodes"]
         assert what == "a page" or sum(each["instances"] for each in answer["items"]) == total, answer
         remark = (

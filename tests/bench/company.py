@@ -109,7 +109,7 @@ class Company:
     def next_configs(self, environments, application, names):
         """The next contents, as the field `configs` of a request has them."""
         return [
-            {"key": key_of(each, application, name), "content": self.next_content(each, application, name)}
+            {"address": key_of(each, application, name), "content": self.next_content(each, application, name)}
             for each in environments
             for name in names
         ]

@@ -137,7 +137,7 @@ class Mix:
         self.admin.read(key_of(name, self.app, MAIN))
         for environment in self._temporary("/v1/environments"):
             for each in self.admin.items("/v1/configs", environment=environment):
-                self.admin.delete(config(each["key"]), expect=DONE)
+                self.admin.delete(config(each["address"]), expect=DONE)
             self.admin.delete(f"/v1/environments/{environment}", expect=DONE)
 
     def application(self):

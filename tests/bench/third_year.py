@@ -430,7 +430,7 @@ def other_reads(aged):
         "recent changes until a time": f"{changes}&until={halfway}",
         "audit log: the first page": "/v1/audit",
         "search everywhere, by name": "/v1/configs?q=no.such.key",
-        "count the instances of the shared config": f"/v1/instances/counts?key={key_of('prod', SHARED, MAIN)}",
+        "count the instances of the shared config": f"/v1/instances/counts?address={key_of('prod', SHARED, MAIN)}",
     }
     of_developer = {
         "applications of a developer": "/v1/applications?limit=1000",
@@ -446,7 +446,7 @@ def measure_others(aged, folder, options):
     admin, app = aged.admin, aged.company.measured
     yield Figure("applications whose schema was refused", aged.facts["refused_schemas"], "", guard=0)
     started = start_instances(aged)
-    counted = sum(each["instances"] for each in admin.items("/v1/instances/counts", key=key_of("prod", app, MAIN)))
+    counted = sum(each["instances"] for each in admin.items("/v1/instances/counts", address=key_of("prod", app, MAIN)))
     yield Figure("instances of the largest application that are not counted", started - counted, "", guard=0)
     for client, reads in zip((admin, aged.log_in(aged.company.developer)), other_reads(aged)):
         for what, path in reads.items():

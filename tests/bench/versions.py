@@ -192,7 +192,7 @@ def compare_checks(folder, options):
     sides = [Side(folder / "new-check", BUILD / "config-center", 1), Side(folder / "old-check", options.against, 1)]
     bars = []
     for extension in DOCUMENTS:
-        body = {"key": f"dev/bench/default/large.{extension}", "content": document(extension)}
+        body = {"address": f"dev/bench/default/large.{extension}", "content": document(extension)}
         best = {side: float("inf") for side in sides}
         for _ in range(10 * options.rounds):
             for side in sides:

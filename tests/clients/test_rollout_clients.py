@@ -78,7 +78,7 @@ class RealFleet:
 
     def wait_all_run_with(self, value):
         def run():
-            states = {each["address"]: each["state"] for each in self.admin.items("/v1/instances", key=self.key)}
+            states = {each["ip"]: each["state"] for each in self.admin.items("/v1/instances", address=self.key)}
             return all(each.values[-1:] == [value] and states.get(each.address) == "running" for each in self.instances)
 
         wait_until(run, f"all instances run with {value}", 120)

@@ -157,7 +157,7 @@ def test_same_name_does_not_give_access_to_another_user(node, provider, admin):
 def test_renamed_account_stays_one_user_and_cannot_approve_its_own_change(node, provider, provider_port, admin):
     before, after = Browser(), Browser()
     before.sign_on(node, "mei")
-    change = {"title": "t", "configs": [{"key": "dev/shop/default/a.txt", "content": "x"}]}
+    change = {"title": "t", "configs": [{"address": "dev/shop/default/a.txt", "content": "x"}]}
     request = before.client(node).post("/v1/change-requests", change, expect=201).json()
 
     assert Browser().open(f"http://127.0.0.1:{provider_port}/rename?account=mei&to=mei.lin")[1] == "renamed"

@@ -61,23 +61,23 @@ def test_each_node_answers_for_all_and_names_those_that_are_missing(make_group, 
 
     wait_until(lambda: all(group.ask(each)["members"][3].get("site") for each in group.nodes), "all know the site")
     for number in group.nodes:
-        listed = complete(group, number, "/v1/instances", key=KEY)["items"]
+        listed = complete(group, number, "/v1/instances", address=KEY)["items"]
         assert {each["instance"]: each["node"] for each in listed} == last_node and len(listed) == len(INSTANCES)
         assert [each["instance"] for each in listed if each.get("site") == "east"] == ["shop-2"]
         assert not any(each["behind"] for each in listed)
-        counts = complete(group, number, "/v1/instances/counts", key=KEY)["items"]
+        counts = complete(group, number, "/v1/instances/counts", address=KEY)["items"]
         assert {each["gray"]: each["instances"] for each in counts} == {"": 4, "canary": 2}
         assert complete(group, number, "/v1/metrics/recent")["nodes"] == [1, 2, 3, 4]
-    wait_until(lambda: get(group, 4, "/v1/gray", key=KEY)["items"][0]["instances"] == 2, "the gray release has two")
+    wait_until(lambda: get(group, 4, "/v1/gray", address=KEY)["items"][0]["instances"] == 2, "the gray release has two")
     assert complete(group, 1, "/v1/metrics/recent", node=4)["nodes"] == [4]
 
     observer.pause()
     wait_until(lambda: group.ask(follower)["members"][3].get("reachable") is False, "a follower knows of the loss")
     assert cli(follower, "cluster", "status", "--wait", "1m").stdout.splitlines()[-1].split()[:2] == ["east", "4"]
     for path in ("/v1/instances", "/v1/instances/counts"):
-        assert 4 in get(group, follower, path, key=KEY)["missing_nodes"]
+        assert 4 in get(group, follower, path, address=KEY)["missing_nodes"]
     assert 4 in get(group, follower, "/v1/metrics/recent")["missing_nodes"]
-    assert 4 in get(group, follower, "/v1/gray", key=KEY)["items"][0]["missing_nodes"]
+    assert 4 in get(group, follower, "/v1/gray", address=KEY)["items"][0]["missing_nodes"]
     for command in (["instances", KEY], ["gray", "list", KEY]):
         assert "incomplete: node" in cli(follower, *command).stderr
 
@@ -91,4 +91,4 @@ def test_nodes_that_cannot_reach_each_other_ask_through_the_leader(make_group, b
     read(group, other, "shop-1")
     bed.lose([one], [other])
     bed.lose([other], [one])
-    assert [each["node"] for each in complete(group, one, "/v1/instances", key=KEY)["items"]] == [other]
+    assert [each["node"] for each in complete(group, one, "/v1/instances", address=KEY)["items"]] == [other]

@@ -83,4 +83,4 @@ def test_instance_with_an_event_stream_keeps_its_gray_release_when_the_node_of_i
         assert reading.read(KEY, min_revision=events.next()["id"]).body == b"a: 2\n"
         group[2].restart()
         group.wait_caught_up()
-        assert [each.get("gray") for each in admin.items("/v1/instances", key=KEY)] == ["canary"]
+        assert [each.get("gray") for each in admin.items("/v1/instances", address=KEY)] == ["canary"]

@@ -46,13 +46,13 @@ def test_large_change_over_thin_links_causes_no_election(group, through):
 def test_change_that_takes_long_to_apply_causes_no_election(group):
     """The leader needs more than twice as long as its followers, which hear nothing from it meanwhile."""
     leader, term = group.wait_leader(), group.term()
-    configs = [{"key": f"{KEY}{number}", "content": content()} for number in range(6)]
+    configs = [{"address": f"{KEY}{number}", "content": content()} for number in range(6)]
     for node in group:  # the change needs more than 2,000 writes
         node.faulty_disk.state_write_takes((7 if node.number == leader else 3) * SLOWNESS)
     began = time.monotonic()
     group.client(leader).post("/v1/configs", {"configs": configs}, expect=200)
     for node in group:  # the history is read from the file of the state
-        group.client(node.number).get(releases(configs[0]["key"]), query={"consistency": "strong"}, expect=200)
+        group.client(node.number).get(releases(configs[0]["address"]), query={"consistency": "strong"}, expect=200)
     assert time.monotonic() - began > 2 * LONGEST_SILENCE, "the disks are too fast for this test"
     for node in group:
         node.faulty_disk.heal()

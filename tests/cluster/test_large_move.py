@@ -53,6 +53,6 @@ def test_large_move_keeps_the_leader_and_continues_after_a_kill(make_group, tmp_
 
     configs = admin.items("/v1/configs", limit=1000)
     assert [each["version"] for each in configs] == [RELEASES] * count
-    assert [each["author"] for each in admin.items(releases(configs[0]["key"]))] == ["apollo/apollo"] * RELEASES
+    assert [each["author"] for each in admin.items(releases(configs[0]["address"]))] == ["apollo/apollo"] * RELEASES
     group.wait_one()
     assert (group.wait_leader(), group.term()) == (leader, term)

@@ -12,4 +12,4 @@ def test_names_the_instances_of_other_nodes(make_group):
     second.get("/spring/dev/shop/default/develop", headers={"X-Config-Instance": "labelled"}, expect=200)
     third.get("/spring/dev/shop/default", headers={"X-Config-Instance": "plain"}, expect=200)
     preview = first.delete("/v1/mappings/spring-label/develop", query={"dry_run": "true"}, expect=200).json()
-    assert preview["losses"] == [{"key": key, "count": 1, "instances": ["labelled"]}]
+    assert preview["losses"] == [{"address": key, "count": 1, "instances": ["labelled"]}]

@@ -44,7 +44,7 @@ def test_restores_all_nodes_together(make_group, tmp_path):
     for number in group.nodes:
         publish(group, number, f"by {number}")
     group.wait_one()
-    watch = {"items": [{"key": key}]}
+    watch = {"items": [{"address": key}]}
     timelines = {group.client(number).post("/v1/watch", watch).headers["X-Config-Timeline"] for number in group.nodes}
     assert len(timelines) == 1 and not timelines & {"", made["timeline"]}
 

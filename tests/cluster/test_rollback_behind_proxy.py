@@ -24,7 +24,7 @@ def test_all_nodes_end_a_gray_release_by_a_rollback_after_a_change_of_leader(mak
         assert contents() == {b"a: bad\n"}
         target = {"place": "prod/shop", "to": then}
         seen = admin.get("/v1/rollback", query=target, expect=200).json()
-        assert seen["abandons"] == [{"key": KEY, "name": "blue"}]
+        assert seen["abandons"] == [{"address": KEY, "name": "blue"}]
         group[group.wait_leader()].restart()
         group.wait_caught_up()
         admin.post("/v1/rollback", query=target | {"previewed": seen["revision"]}, expect=200)

@@ -13,7 +13,7 @@ def test_next_leader_publishes_a_scheduled_change(make_group):
     admin = log_in(group[1], checked=False)
     admin.publish(KEY, b"a: 1\n")
     request = admin.post(
-        "/v1/change-requests", {"title": "Raise a", "configs": [{"key": KEY, "content": "a: 2\n"}]}, expect=201
+        "/v1/change-requests", {"title": "Raise a", "configs": [{"address": KEY, "content": "a: 2\n"}]}, expect=201
     ).json()
     at = (datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=1)).strftime("%Y-%m-%dT%H:%M:%SZ")
     admin.post(f"/v1/change-requests/{request['number']}/publish", {"at": at}, expect=202)

@@ -119,8 +119,8 @@ def test_an_observer_gets_no_reason_that_can_quote_a_secret_of_others(group):
     instance = {"X-Config-Instance": "one"}
     for key, is_told in ((SERVED, True), (plain, True), (OTHER, False)):
         revision = client.get(config(key), headers=instance, expect=200).revision
-        report = {"state": "refused", "reason": "bad value horse", "configs": [{"key": key, "revision": revision}]}
+        report = {"state": "refused", "reason": "bad value horse", "configs": [{"address": key, "revision": revision}]}
         client.post("/v1/instances/reports", report, headers=instance)
-        at_voter, at_site = (group.client(n).get("/v1/instances", query={"key": key}, expect=200).text for n in (1, 2))
+        at_voter, at_site = (group.client(n).get("/v1/instances", query={"address": key}, expect=200).text for n in (1, 2))
         assert "horse" in at_voter and "refused" in at_site
         assert ("horse" in at_site) == is_told, key

@@ -155,7 +155,7 @@ def test_node_that_is_behind_does_not_judge_changes_by_its_old_data(three_nodes)
     group.wait_one()
 
     behind.faulty_disk.hang()
-    proposed = {"title": "more", "configs": [{"key": KEY, "content": "reviewed"}]}
+    proposed = {"title": "more", "configs": [{"address": KEY, "content": "reviewed"}]}
     request = admin.post("/v1/change-requests", proposed, expect=201).json()
     key = admin.post("/v1/keys", {"application": "shop", "environment": "dev", "role": "publisher"}, expect=201).json()
     revision = publish(group, leader.number, "to be rolled back", key="dev/shop/default/b")

@@ -90,7 +90,7 @@ def wait_for_state(running, admin, key, state, revision=None):
     """The only instance of the config, when it has this state, and runs this revision."""
 
     def found():
-        items = admin.get("/v1/instances", query={"key": key}, expect=200).json()["items"]
+        items = admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"]
         assert len(items) <= 1
         return items and items[0]["state"] == state and revision in (None, items[0]["revision"]) and items[0]
 

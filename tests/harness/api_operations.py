@@ -127,7 +127,7 @@ def make_cluster(admin, n):
 
 
 def open_change(admin, n):
-    body = {"title": "Raise a", "configs": [{"key": fill(CONFIG, n), "content": "a: 3\n"}]}
+    body = {"title": "Raise a", "configs": [{"address": fill(CONFIG, n), "content": "a: 3\n"}]}
     return admin.post("/v1/change-requests", body, expect=201).json()["number"]
 
 
@@ -164,9 +164,9 @@ ABSENT = "dev/absent/default/none"
 DOES = {
     ("GET", "/v1/configs"): Operation("/v1/configs"),
     ("POST", "/v1/configs"): Operation(
-        "/v1/configs", {"configs": [{"key": CONFIG, "content": "a: 1\n"}]}, prepare=publish
+        "/v1/configs", {"configs": [{"address": CONFIG, "content": "a: 1\n"}]}, prepare=publish
     ),
-    ("POST", "/v1/check"): Operation("/v1/check", {"key": CONFIG, "content": "a: 1\n"}),
+    ("POST", "/v1/check"): Operation("/v1/check", {"address": CONFIG, "content": "a: 1\n"}),
     ("GET", f"/v1/configs/{NAME}"): Operation("/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT),
     ("HEAD", f"/v1/configs/{NAME}"): Operation(
         "/v1/configs/" + CONFIG, prepare=publish, absent="/v1/configs/" + ABSENT
@@ -238,8 +238,8 @@ DOES = {
     ("GET", "/v1/change-requests"): Operation("/v1/change-requests"),
     ("POST", "/v1/change-requests"): Operation(
         "/v1/change-requests",
-        {"title": "x", "configs": [{"key": CONFIG, "content": "a: 3\n"}]},
-        absent={"body": {"title": "x", "configs": [{"key": "nowhere/a/b/c.txt", "content": "x"}]}},
+        {"title": "x", "configs": [{"address": CONFIG, "content": "a: 3\n"}]},
+        absent={"body": {"title": "x", "configs": [{"address": "nowhere/a/b/c.txt", "content": "x"}]}},
         again=lambda admin, request: review(admin, request, "send_back", text="no"),
     ),
     ("GET", "/v1/change-requests/{number}"): Operation(
@@ -270,7 +270,7 @@ DOES = {
     ("GET", "/v1/rollouts/{rollout}"): Operation(
         "/v1/rollouts/{prepared}", prepare=start_and_abandon_a_rollout, absent="/v1/rollouts/rollout-1"
     ),
-    ("POST", "/v1/gray/preview"): Operation("/v1/gray/preview", {"keys": [CONFIG], "percent": 20}),
+    ("POST", "/v1/gray/preview"): Operation("/v1/gray/preview", {"configs": [CONFIG], "percent": 20}),
     ("PUT", f"/v1/gray/{NAME}"): Operation(
         "/v1/gray/" + CONFIG,
         {"content": "a: 2\n"},
@@ -298,11 +298,11 @@ DOES = {
         "/v1/rollback/change-request", {"title": "Back"}, **BACK_TO_THE_START
     ),
     ("GET", "/v1/instances"): Operation("/v1/instances"),
-    ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"key": "dev/shop/default/a.yaml"}),
+    ("GET", "/v1/instances/counts"): Operation("/v1/instances/counts", query={"address": "dev/shop/default/a.yaml"}),
     ("POST", "/v1/instances/reports"): Operation(
-        "/v1/instances/reports", {"state": "applied", "configs": [{"key": CONFIG}]}
+        "/v1/instances/reports", {"state": "applied", "configs": [{"address": CONFIG}]}
     ),
-    ("POST", "/v1/watch"): Operation("/v1/watch", {"items": [{"key": "dev/a/b/c", "revision": 0}]}),
+    ("POST", "/v1/watch"): Operation("/v1/watch", {"items": [{"address": "dev/a/b/c", "revision": 0}]}),
     ("GET", "/v1/export/{env}"): Operation("/v1/export/dev", prepare=publish, absent="/v1/export/nowhere"),
     ("GET", "/v1/export/{env}/{app}"): Operation(
         "/v1/export/dev/app{n}", prepare=publish, absent="/v1/export/nowhere/none"

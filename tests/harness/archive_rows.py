@@ -87,7 +87,11 @@ class Rows:
     def assert_tells_history(self, key, items):
         """`items` is all of /v1/releases/KEY."""
         there = [
-            {name: value for name, value in release.items() if name not in ("id", "content") and value is not None}
+            {
+                MEMBER_BY_COLUMN.get(name, name): value
+                for name, value in release.items()
+                if name not in ("id", "content") and value is not None
+            }
             for release in reversed(self.of_key(key))
         ]
         assert there == items
@@ -102,6 +106,7 @@ class Rows:
             assert record["message"] == item.get("message", "") and record["count"] == item.get("count", 1)
 
 
+MEMBER_BY_COLUMN = {"key": "address"}
 AUDIT_FIELDS = ("id", "time", "actor", "address", "request_id", "action", "target", "outcome", "revision")
 
 

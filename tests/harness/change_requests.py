@@ -44,7 +44,7 @@ def guarded(admin, key, clock):
 
 
 def open_request(client, key, content="a: 2\n", **more):
-    body = {"title": "Raise a", "configs": [{"key": key, "content": content, **more}]}
+    body = {"title": "Raise a", "configs": [{"address": key, "content": content, **more}]}
     return client.post(REQUESTS, body, expect=201).json()
 
 

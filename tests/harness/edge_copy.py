@@ -37,7 +37,7 @@ class Copy:
         """Content and metadata of every config, and nothing else."""
         expected = {}
         for item in admin.items("/v1/configs"):
-            key = item["key"]
+            key = item["address"]
             meta = {name: str(item[name]) for name in ("version", "revision", "format", "time", "author", "comment")}
             if item["secret"]:
                 meta["secret"] = "true"

@@ -120,8 +120,8 @@ def expensive_changes(admin):
         "publish with an encrypted value": ("PUT", f"/v1/configs/{FOLDER}sealed.yaml", with_value + "n: {n}\n"),
         "publish over an encrypted value": ("PUT", f"/v1/configs/{FOLDER}kept.yaml", "password: other\n"),
         "publish of 1 MB with an encrypted value": ("PUT", f"/v1/configs/{FOLDER}kept.yaml", too_large),
-        "check of aliases": ("POST", "/v1/check", json.dumps({"key": FOLDER + "a.yaml", "content": aliases(5)})),
-        "check of 1 MB": ("POST", "/v1/check", json.dumps({"key": FOLDER + "a.yaml", "content": large})),
+        "check of aliases": ("POST", "/v1/check", json.dumps({"address": FOLDER + "a.yaml", "content": aliases(5)})),
+        "check of 1 MB": ("POST", "/v1/check", json.dumps({"address": FOLDER + "a.yaml", "content": large})),
     }
 
 

@@ -115,7 +115,7 @@ class Library:
 
     async def report(self, state, reason):
         """Repeats it each minute, until it is cancelled."""
-        named = {"key": self.key} | ({"revision": self.revision} if self.revision else {})
+        named = {"address": self.key} | ({"revision": self.revision} if self.revision else {})
         body = json.dumps({"state": state, "reason": reason, "configs": [named]})
         connection = Connection(self.process, lambda _: self.native_headers() | {"Content-Type": "application/json"})
 

@@ -17,6 +17,9 @@ from harness.node import ADMIN_PASSWORD, Node
 RELEASES = ROOT / "tests/data/releases"
 RELEASE = RELEASES / "1.1.0"
 BACKUP = RELEASE / "backup.ccbackup"
+RENAMED_MEMBERS = {
+    "key": "address",
+}
 # Nothing happens because time has passed since the release.
 TIMELESS = {"backup_schedule_enabled": "false", "maintenance_schedule_enabled": "false", "history_audit": "36500d"}
 
@@ -30,8 +33,24 @@ GRAY = "dev/shop/default/features.json"
 IN_STEPS = "dev/shop/default/cache.yaml"
 
 
+def with_current_names(response):
+    """Renames the members of a 1.1.0 response. Below "keys", a key is that of a document and keeps its name."""
+    if isinstance(response, list):
+        return [with_current_names(item) for item in response]
+    if not isinstance(response, dict):
+        return response
+    return {
+        RENAMED_MEMBERS.get(name, name): value if name == "keys" else with_current_names(value)
+        for name, value in response.items()
+    }
+
+
 def load_recorded():
-    return json.loads((RELEASE / "recorded.json").read_text())
+    recorded = json.loads((RELEASE / "recorded.json").read_text())
+    recorded["answers"] = {
+        path: with_current_names(body) for path, body in recorded["answers"].items()
+    }
+    return recorded
 
 
 def messages(version):
@@ -104,13 +123,13 @@ def add_rules(admin):
 def add_change_requests(author, reviewer):
     """Number 1 is published, number 2 waits for an approval, and number 3 is scheduled."""
     for number in (1, 2):
-        configs = [{"key": REVIEWED, "content": f"orders: {number + 1}\n"}]
+        configs = [{"address": REVIEWED, "content": f"orders: {number + 1}\n"}]
         author.post("/v1/change-requests", {"title": "More orders", "configs": configs}, expect=201)
-        comment = {"verdict": "comment", "text": "为什么？", "key": REVIEWED, "line": 1}
+        comment = {"verdict": "comment", "text": "为什么？", "address": REVIEWED, "line": 1}
         reviewer.post(f"/v1/change-requests/{number}/reviews", comment, expect=200)
         if number == 1:
             approve_and_publish(1, author, reviewer)
-    configs = [{"key": "prod/shop/default/sale.yaml", "content": "discount: 10\n"}]
+    configs = [{"address": "prod/shop/default/sale.yaml", "content": "discount: 10\n"}]
     author.post("/v1/change-requests", {"title": "Sale", "configs": configs}, expect=201)
     approve(3, reviewer)
     author.post("/v1/change-requests/3/publish", {"at": "2096-01-01T00:00:00Z"}, expect=202)
@@ -144,7 +163,7 @@ def add_subscription(admin):
 
 
 def paths_to_record(admin):
-    keys = [item["key"] for item in admin.items("/v1/configs")]
+    keys = [item["address"] for item in admin.items("/v1/configs")]
     lists = "environments applications configs drafts gray changes change-requests schemas environment-keys mappings"
     lists += " teams teams/sales users keys encryption notifications/subscriptions"
     return [

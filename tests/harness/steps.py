@@ -44,7 +44,7 @@ class Steps:
 
     def shown(self):
         """None after its end."""
-        self.last_shown = next(iter(self._get("/v1/gray", key=self.key).json()["items"]), None)
+        self.last_shown = next(iter(self._get("/v1/gray", address=self.key).json()["items"]), None)
         return self.last_shown
 
     def outcome(self):

@@ -309,7 +309,7 @@ def test_run_goes_back_to_the_last_good_content_also_after_its_own_restart(start
 def test_run_reports_a_program_that_fails_without_a_good_content(reader, admin, key):
     admin.publish(key, b"pool: 0\n")
     reader("run", "--restart", "--from", key, "--", "sh", "-c", "exit 9", expect=9)
-    (instance,) = admin.get("/v1/instances", query={"key": key}, expect=200).json()["items"]
+    (instance,) = admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"]
     assert instance["state"] == "refused"
 
 

@@ -17,7 +17,7 @@ ATTEMPTS = {
     "read": lambda c, key: c.get(config(key)),
     "history": lambda c, key: c.get(releases(key)),
     "diff": lambda c, key: c.get(releases(key), query={"diff": "1..1"}),
-    "watch": lambda c, key: c.post("/v1/watch", {"items": [{"key": key, "revision": 0}]}),
+    "watch": lambda c, key: c.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}),
     "read draft": lambda c, key: c.get(draft(key)),
     "edit draft": lambda c, key: c.put(draft(key), b"a: 3\n", query={"force": "true"}),
     "publish": lambda c, key: c.put(config(key), b"a: 2\n"),
@@ -96,7 +96,7 @@ def test_grant_applies_only_to_its_scope(admin, make_user, app, scope):
         assert (user.put(config(key), b"x").status in (200, 201)) == may, key
         admin.publish(key, b"y")
         assert (user.get(config(key)).status == 200) == may, key
-    seen = {item["key"] for item in user.items("/v1/configs")}
+    seen = {item["address"] for item in user.items("/v1/configs")}
     for key, may in allowed.items():
         assert (key in seen) == may, key
 
@@ -118,11 +118,11 @@ def test_lists_search_and_history_hide_unreadable_configs(admin, make_user, app)
     admin.publish(secret, "the needle of " + app)
     admin.put(draft(secret), b"x", expect=200)
     user = make_user("developer", application=app)
-    assert secret not in {i["key"] for i in user.items("/v1/configs")}
+    assert secret not in {i["address"] for i in user.items("/v1/configs")}
     needle = {"q": f"needle of {app}", "in": "content"}
-    assert [i["key"] for i in admin.items("/v1/configs", **needle)] == [secret]
+    assert [i["address"] for i in admin.items("/v1/configs", **needle)] == [secret]
     assert user.items("/v1/configs", **needle) == []
-    assert secret not in {i["key"] for i in user.items("/v1/drafts")}
+    assert secret not in {i["address"] for i in user.items("/v1/drafts")}
     user.get(releases(secret), expect=403)
     # missing and unreadable configs return the same response
     assert user.get(config(secret)).status == user.get(config(f"dev/{app}-none/default/x")).status == 403
@@ -163,7 +163,7 @@ def test_access_key_reads_and_watches_only_its_application(node, admin, key, app
     assert client.get(config(key), expect=200).body == b"a: 1\n"
     client.get(config(f"prod/{app}/default/a"), expect=200)
     client.get(config(f"dev/{app}-other/default/a"), expect=403)
-    assert client.post("/v1/watch", {"items": [{"key": key, "revision": 0}]}, expect=200).json()["changes"]
+    assert client.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}, expect=200).json()["changes"]
     client.put(config(key), b"a: 2\n", expect=403)
     client.put(draft(key), b"a: 2\n", expect=403)
     client.get("/v1/users", expect=403)
@@ -295,7 +295,7 @@ def test_anonymous_reads_if_a_setting_allows_them(make_node):
     admin.put(draft(key), b"y", expect=200)
     assert anyone.get(config(key), expect=200).body == b"x"
     anyone.get("/v1/configs", expect=200)
-    assert anyone.post("/v1/watch", {"items": [{"key": key, "revision": 0}]}, expect=200).json()["changes"]
+    assert anyone.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}, expect=200).json()["changes"]
     for refused in (
         anyone.put(config(key), b"z"),
         anyone.get(draft(key)),

@@ -34,7 +34,7 @@ def node(make_node):
 
 def contents(client):
     """All readable configs: {key: (content, format)}."""
-    return {item["key"]: client.read(item["key"]).body for item in client.items("/v1/configs", environment="dev")}
+    return {item["address"]: client.read(item["address"]).body for item in client.items("/v1/configs", environment="dev")}
 
 
 def test_creates_shows_and_verifies_a_backup_of_a_running_node(cli, node, tmp_path):

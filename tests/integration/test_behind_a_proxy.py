@@ -78,7 +78,7 @@ def long_polls(node):
     newest = node.admin.get("/v1/revisions").json()["revision"]
     return {
         "read": ("GET", f"{config(KEY)}?after={node.revision}&wait=5m", None, 304),
-        "watch": ("POST", "/v1/watch", {"wait": "5m", "items": [{"key": KEY, "revision": node.revision}]}, 200),
+        "watch": ("POST", "/v1/watch", {"wait": "5m", "items": [{"address": KEY, "revision": node.revision}]}, 200),
         "library": ("POST", "/v1/merged/dev/shop/default", {"wait": "5m", "after": cursor}, 204),
         "console": ("GET", f"/v1/revisions?after={newest + 1000}&wait=5m", None, 200),
         "apollo": ("GET", f"/apollo/dev/notifications/v2?appId=shop&cluster=default&notifications={known}", None, 304),

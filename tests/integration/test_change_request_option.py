@@ -75,9 +75,9 @@ def test_commands_with_the_same_title_build_one_request(admin, author, key):
     other = key.replace("a.yaml", "b.txt")
     author("publish", other, "--file", "-", "--change-request", "Tune", input="new\n")
     shown = read(admin, request)
-    assert {each["key"]: each["content"] for each in shown["configs"]} == {key: "a: 2\nb: 2\n", other: "new\n"}
+    assert {each["address"]: each["content"] for each in shown["configs"]} == {key: "a: 2\nb: 2\n", other: "new\n"}
     assert (shown["description"], shown["reviewers"]) == ("It is slow.", ["admin"])
-    assert [each["key"] for each in run("set", key, "a=1", "b=1")["configs"]] == [other], "it is as published again"
+    assert [each["address"] for each in run("set", key, "a=1", "b=1")["configs"]] == [other], "it is as published again"
 
 
 def test_promote_names_reviewers(admin, author, key, app):

@@ -35,8 +35,8 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
             "title": "Raise a",
             "description": "It is slow.",
             "configs": [
-                {"key": guarded, "draft_revision": int(li.get(draft(guarded)).headers["X-Config-Revision"])},
-                {"key": other, "content": "{}"},
+                {"address": guarded, "draft_revision": int(li.get(draft(guarded)).headers["X-Config-Revision"])},
+                {"address": other, "content": "{}"},
             ],
         },
         expect=201,
@@ -50,14 +50,14 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
     seen = read(zhang, request)
     assert "-a: 1" in seen["configs"][0]["diff"] and "+a: 2" in seen["configs"][0]["diff"]
     assert seen["configs"][1]["published_version"] == 0
-    review(zhang, request, "comment", text="why 2?", key=guarded, line=1)
+    review(zhang, request, "comment", text="why 2?", address=guarded, line=1)
     publish(zhang, request, expect=403)
 
     review(li, request, expect=403)
     assert review(zhang, request).json()["approvals"] == [zhang.name]
     li.post(f"{REQUESTS}/{request['number']}/publish", {}, expect=403)
     done = publish(zhang, request).json()
-    assert {each["key"]: each["version"] for each in done["published"]} == {guarded: 3, other: 1}
+    assert {each["address"]: each["version"] for each in done["published"]} == {guarded: 3, other: 1}
     assert len({each["revision"] for each in done["published"]}) == 1, "one revision"
     assert admin.read(guarded).body == b"a: 2\n"
     newest = admin.items(releases(guarded))[0]
@@ -82,7 +82,7 @@ def test_authors_cannot_approve(node, admin, make_user, guarded):
     assert has_reason(review(li, request, expect=403), "author_cannot_approve")
     review(admin, request)
     request = zhang.put(
-        f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 3\n"}]}, expect=200
+        f"{REQUESTS}/{request['number']}", {"configs": [{"address": guarded, "content": "a: 3\n"}]}, expect=200
     ).json()
     assert request["approvals"] == [], "other contents were approved"
     review(zhang, request, expect=403)
@@ -99,7 +99,7 @@ def test_authors_cannot_approve(node, admin, make_user, guarded):
     wang.put(draft(guarded), b"a: 4\n", expect=200)
     revision = int(wang.get(draft(guarded)).headers["X-Config-Revision"])
     request = li.post(
-        REQUESTS, {"title": "Wang's", "configs": [{"key": guarded, "draft_revision": revision}]}, expect=201
+        REQUESTS, {"title": "Wang's", "configs": [{"address": guarded, "draft_revision": revision}]}, expect=201
     ).json()
     review(wang, request, expect=403)
     review(zhang, request)
@@ -116,14 +116,14 @@ def test_publishes_exactly_the_approved_content(admin, make_user, guarded):
     request = open_request(li, guarded)
     seen = dict(request)
     changed = li.put(
-        f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200
+        f"{REQUESTS}/{request['number']}", {"configs": [{"address": guarded, "content": "a: 666\n"}]}, expect=200
     ).json()
     review(zhang, seen, expect=412)
     zhang.post(f"{REQUESTS}/{request['number']}/reviews", {"verdict": "approve"}, expect=400)
     review(zhang, changed)
     same = li.put(
         f"{REQUESTS}/{request['number']}",
-        {"title": "Better", "configs": [{"key": guarded, "content": "a: 666\n"}]},
+        {"title": "Better", "configs": [{"address": guarded, "content": "a: 666\n"}]},
         expect=200,
     ).json()
     assert same["approvals"] == [zhang.name] and same["title"] == "Better", "the contents are those that were approved"
@@ -135,7 +135,7 @@ def test_publishes_exactly_the_approved_content(admin, make_user, guarded):
         refused, "update_change_request"
     )
     newer = li.put(
-        f"{REQUESTS}/{request['number']}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200
+        f"{REQUESTS}/{request['number']}", {"configs": [{"address": guarded, "content": "a: 666\n"}]}, expect=200
     ).json()
     assert newer["approvals"] == [], "it is another difference"
     review(zhang, newer)
@@ -160,23 +160,23 @@ def test_can_be_sent_back_reopened_and_withdrawn(make_user, guarded):
 
 def test_validates_content_like_a_publish(admin, make_user, guarded, app):
     li = make_user("developer")
-    refused = li.post(REQUESTS, {"title": "x", "configs": [{"key": guarded, "content": "a: 1\na: 2\n"}]}, expect=400)
+    refused = li.post(REQUESTS, {"title": "x", "configs": [{"address": guarded, "content": "a: 1\na: 2\n"}]}, expect=400)
     assert "line 2" in refused.error[1]
-    li.post(REQUESTS, {"title": " ", "configs": [{"key": guarded, "content": "a: 2\n"}]}, expect=400)
+    li.post(REQUESTS, {"title": " ", "configs": [{"address": guarded, "content": "a: 2\n"}]}, expect=400)
     li.post(REQUESTS, {"title": "x", "configs": []}, expect=400)
     li.post(
         REQUESTS,
         {
             "title": "x",
             "configs": [
-                {"key": guarded, "content": "a: 2\n"},
-                {"key": f"dev/{app}/default/a.yaml", "content": "a: 2\n"},
+                {"address": guarded, "content": "a: 2\n"},
+                {"address": f"dev/{app}/default/a.yaml", "content": "a: 2\n"},
             ],
         },
         expect=400,
     )
-    li.post(REQUESTS, {"title": "x", "configs": [{"key": guarded + "x", "delete": True}]}, expect=404)
-    li.post(REQUESTS, {"title": "x", "configs": [{"key": guarded, "content": "a: 2\n", "if_match": 1}]}, expect=412)
+    li.post(REQUESTS, {"title": "x", "configs": [{"address": guarded + "x", "delete": True}]}, expect=404)
+    li.post(REQUESTS, {"title": "x", "configs": [{"address": guarded, "content": "a: 2\n", "if_match": 1}]}, expect=412)
     admin.delete(f"/v1/environments/{ENVIRONMENT}", expect=412)
 
 
@@ -264,7 +264,7 @@ def test_approved_request_can_start_a_gray_release(admin, make_user, guarded):
     li.post(path, {**some, "at": "2096-01-01T00:00:00Z"}, expect=400)
     started = li.post(path, some, expect=202).json()
     assert (started["status"], started["gray"]) == ("open", ["canary"])
-    [release] = admin.get("/v1/gray", query={"key": guarded}, expect=200).json()["items"]
+    [release] = admin.get("/v1/gray", query={"address": guarded}, expect=200).json()["items"]
     assert (release["change_request"], release["percent"], release["author"]) == (request["number"], 20, li.name)
     li.put(gray, {"percent": 100}, query=canary, expect=200)
     assert li.get(config(guarded), headers={"X-Config-Instance": "shop-1"}).body == b"a: 2\n"
@@ -276,7 +276,7 @@ def test_approved_request_can_start_a_gray_release(admin, make_user, guarded):
     review(admin, request)
     publish(li, request)
     assert admin.read(guarded).body == b"a: 2\n"
-    assert admin.get("/v1/gray", query={"key": guarded}, expect=200).json()["items"] == []
+    assert admin.get("/v1/gray", query={"address": guarded}, expect=200).json()["items"] == []
 
 
 def open_for_two(client, admin, guarded, other):
@@ -284,7 +284,7 @@ def open_for_two(client, admin, guarded, other):
     admin.put(config(other), b"b: 1\n", headers={"X-Config-Emergency": "a%20test"}, expect=201)
     request = client.post(
         REQUESTS,
-        {"title": "Both", "configs": [{"key": each, "content": "c: 1\n"} for each in (guarded, other)]},
+        {"title": "Both", "configs": [{"address": each, "content": "c: 1\n"} for each in (guarded, other)]},
         expect=201,
     ).json()
     review(admin, request)
@@ -315,10 +315,10 @@ def test_gray_releases_of_a_request_change_together(admin, make_user, guarded, a
     ):
         assert has_reason(refused, "gray_has_configs_of_others") and f"{app}-other" not in refused.text
     assert li.put(gray, {"percent": 80}, query=canary, expect=200).json()["together_with"] == [other]
-    [changed] = li.get("/v1/gray", query={"key": other}, expect=200).json()["items"]
+    [changed] = li.get("/v1/gray", query={"address": other}, expect=200).json()["items"]
     assert (changed["percent"], changed["group"], changed["together_with"]) == (80, request["number"], [guarded])
     promoted = li.post(gray, query=canary, expect=200).json()
-    assert (promoted["key"], promoted["together_with"]) == (guarded, [other])
+    assert (promoted["address"], promoted["together_with"]) == (guarded, [other])
     assert admin.read(other).body == b"c: 1\n"
     assert read(li, request)["status"] == "published"
     assert admin.items(releases(other))[0]["change_request"] == request["number"]
@@ -328,7 +328,7 @@ def test_gray_releases_of_a_request_are_abandoned_together(admin, make_user, gua
     li, other = make_user("publisher"), f"{ENVIRONMENT}/{app}/default/other.yaml"
     request = open_for_two(li, admin, guarded, other)
     assert li.delete(f"/v1/gray/{other}", query={"gray": "canary"}, expect=200).json()["together_with"] == [guarded]
-    assert li.get("/v1/gray", query={"key": guarded}, expect=200).json()["items"] == []
+    assert li.get("/v1/gray", query={"address": guarded}, expect=200).json()["items"] == []
     assert read(li, request)["status"] == "open"
 
 
@@ -404,7 +404,7 @@ def test_scheduled_request_obeys_the_rules_of_its_time(admin, make_user, guarded
 def test_repeated_request_is_created_once(make_user, admin, guarded):
     li = make_user("publisher")
     header = {"Idempotency-Key": f"open {li.name}".replace(" ", "-")}
-    body = {"title": "Raise a", "configs": [{"key": guarded, "content": "a: 2\n"}]}
+    body = {"title": "Raise a", "configs": [{"address": guarded, "content": "a: 2\n"}]}
     first, second = (li.post(REQUESTS, body, headers=header, expect=201) for _ in range(2))
     assert first.json()["number"] == second.json()["number"] and second.headers["X-Config-Repeated"] == "true"
     review(admin, first.json())

@@ -17,7 +17,7 @@ def number_in(output):
 
 def test_review_shows_what_changes_besides_the_text(admin, cli, guarded):
     def shown(key, **change):
-        request = admin.post(REQUESTS, {"title": "Tidy", "configs": [{"key": key, **change}]}, expect=201).json()
+        request = admin.post(REQUESTS, {"title": "Tidy", "configs": [{"address": key, **change}]}, expect=201).json()
         return cli("change", "show", str(request["number"])).stdout
 
     same_text = shown(guarded, content="a: 1\n", format="text", secret=True)
@@ -76,7 +76,7 @@ def test_approves_only_content_that_was_shown(cli, admin, make_user, guarded):
     assert "--if-match" in cli("change", "approve", number, expect=2).stderr
     terminal = Terminal(cli, "change", "approve", number)
     assert "+a: 2" in terminal.read_until(lambda shown: "Really approve" in shown)
-    li.put(f"{REQUESTS}/{number}", {"configs": [{"key": guarded, "content": "a: 666\n"}]}, expect=200)
+    li.put(f"{REQUESTS}/{number}", {"configs": [{"address": guarded, "content": "a: 666\n"}]}, expect=200)
     terminal.type("y\n")
     assert terminal.end() == 1 and has_reason(terminal.shown, "change_request_changed")
     assert read(li, request)["approvals"] == []
@@ -111,7 +111,7 @@ def test_update_replaces_the_named_configs_and_keeps_the_others(cli, admin, make
     other, li = f"{ENVIRONMENT}/{app}/default/other.yaml", make_user("developer")
     request = li.post(
         REQUESTS,
-        {"title": "Both", "configs": [{"key": key, "content": "a: 2\n"} for key in (guarded, other)]},
+        {"title": "Both", "configs": [{"address": key, "content": "a: 2\n"} for key in (guarded, other)]},
         expect=201,
     ).json()
     review(admin, request)
@@ -122,7 +122,7 @@ def test_update_replaces_the_named_configs_and_keeps_the_others(cli, admin, make
 
     def update(*arguments, **more):
         cli("change", "update", request["number"], *arguments, **more)
-        return {config["key"]: config["content"] for config in read(li, request)["configs"]}
+        return {config["address"]: config["content"] for config in read(li, request)["configs"]}
 
     assert update(guarded, "--file", "-", input="a: 6\n") == {guarded: "a: 6\n", other: "a: 2\n"}
     assert [config["outdated"] for config in read(li, request)["configs"]] == [False, False]
@@ -135,7 +135,7 @@ def test_names_several_configs_to_delete(cli, admin, guarded, app):
     other = f"{ENVIRONMENT}/{app}/default/other.yaml"
     admin.put(config(other), b"a: 1\n", headers={"X-Config-Emergency": "a%20test"}, expect=201)
     opened = cli.json("change", "open", "--delete", guarded, "--delete", other, "-t", "Old ones")
-    assert [(each["key"], each["delete"]) for each in opened["configs"]] == [(guarded, True), (other, True)]
+    assert [(each["address"], each["delete"]) for each in opened["configs"]] == [(guarded, True), (other, True)]
 
 
 def test_starts_a_gray_release_of_a_request(cli, admin, make_user, guarded):
@@ -159,7 +159,7 @@ def test_names_the_other_configs_of_a_gray_release(cli, admin, make_user, guarde
         make_user("developer")
         .post(
             REQUESTS,
-            {"title": "Both", "configs": [{"key": each, "content": "c: 1\n"} for each in (guarded, other)]},
+            {"title": "Both", "configs": [{"address": each, "content": "c: 1\n"} for each in (guarded, other)]},
             expect=201,
         )
         .json()
@@ -189,10 +189,10 @@ def test_apply_keeps_one_open_change_request_for_a_folder(node, admin, guarded, 
     assert number_in(pipeline(*apply).stdout) == number, "the next run updates it"
     request = admin.get(f"{REQUESTS}/{number}", expect=200).json()
     assert request["author"] == "key:" + made["id"]
-    assert {each["key"]: each.get("content") for each in request["configs"] if not each.get("delete")} == {
+    assert {each["address"]: each.get("content") for each in request["configs"] if not each.get("delete")} == {
         guarded: "a: 3\n"
     }
-    assert [each["key"] for each in request["configs"] if each.get("delete")] == [old]
+    assert [each["address"] for each in request["configs"] if each.get("delete")] == [old]
     (folder / "default/application.yaml").write_text("a: 1\n")
     (folder / "default/old.yaml").write_text("x: 1\n")
     assert "would be withdrawn" in pipeline(*apply, "--dry-run").stderr

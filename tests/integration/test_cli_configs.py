@@ -23,7 +23,7 @@ def file(tmp_path):
 
 def test_publish_get_history_diff_rollback_delete(cli, key, file, tmp_path):
     first = cli.json("publish", key, "--file", file, "-m", "the first")
-    assert (first["key"], first["version"]) == (key, 1)
+    assert (first["address"], first["version"]) == (key, 1)
     assert cli("get", key).stdout == CONTENT
     file.write_text(CONTENT.replace("8080", "9090"))
     assert "release 2" in cli("publish", key, "-f", file, "-m", "another port").stdout
@@ -111,7 +111,7 @@ def test_drafts(cli, admin, key, file):
     admin.publish(key, b"a: 1\n")
     cli("draft", "save", key, "--file", file)
     assert cli("draft", "show", key).stdout == CONTENT
-    assert key in [d["key"] for d in cli.json("draft", "list", "/".join(key.split("/")[:2]))]
+    assert key in [d["address"] for d in cli.json("draft", "list", "/".join(key.split("/")[:2]))]
     assert "+server:" in cli("diff", key).stdout
     cli("draft", "publish", key, "-m", "from the draft")
     assert cli("get", key).stdout == CONTENT
@@ -148,11 +148,11 @@ def test_several_drafts_are_published_in_one_revision(cli, app):
     assert "would publish 2 drafts" in cli("draft", "publish", f"dev/{app}/*/*.yaml", "--dry-run").stdout
     cli("draft", "publish", f"dev/{app}/*/*.yaml", expect=2)  # there is no terminal for a confirmation
     published = cli.json("draft", "publish", f"dev/{app}/*/*.yaml", keys[0], "--yes")
-    assert [each["key"] for each in published["published"]] == keys[:2]
+    assert [each["address"] for each in published["published"]] == keys[:2]
     assert {each["revision"] for each in published["published"]} == {published["revision"]}
     cli("draft", "publish", f"dev/{app}/*/*.yaml", "--yes", expect=1)
     cli("draft", "publish", keys[2], keys[0], expect=1)
-    assert [each["key"] for each in cli.json("draft", "list", f"dev/{app}")] == keys[2:]
+    assert [each["address"] for each in cli.json("draft", "list", f"dev/{app}")] == keys[2:]
 
 
 def test_edit_publishes_or_saves_a_draft(cli, admin, key):

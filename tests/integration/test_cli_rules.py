@@ -434,7 +434,7 @@ def test_get_prints_one_value_or_the_keys_below_it(run):
     assert run("get", KEY, "pool.size").stdout == "5\n"
     assert run("get", KEY, "pool.hosts").stdout == "pool.hosts[0]=a\npool.hosts[1]=b\n"
     assert run("get", "prod/shop", "--merged", "name").stdout == "shop\n"
-    assert run.json("get", KEY, "pool.size") == {"key": KEY, "name": "pool.size", "value": "5"}
+    assert run.json("get", KEY, "pool.size") == {"address": KEY, "name": "pool.size", "value": "5"}
 
 
 def test_get_prints_no_value_of_a_secret_config_without_permission(run, admin, make_user, key, tmp_path, node):

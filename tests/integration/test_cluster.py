@@ -58,7 +58,7 @@ def test_strong_read_includes_acknowledged_changes(node, admin):
             == content
         )
     listed = admin.get("/v1/configs", query={"consistency": "strong", "prefix": "a"}, expect=200).json()["items"]
-    assert KEY in [each["key"] for each in listed]
+    assert KEY in [each["address"] for each in listed]
     code, message = admin.get(f"/v1/configs/{KEY}", query={"consistency": "weak"}, expect=400).error
     assert code == "invalid_argument" and "strong" in message
 

@@ -95,7 +95,7 @@ def test_given_format_overrides_the_name_and_is_kept(admin, app):
 def test_publish_returns_key_version_revision_and_checksums(admin, key):
     first = admin.put(config(key), b"a: 1\n", query={"comment": "the first"}, expect=201).json()
     assert first == {
-        "key": key,
+        "address": key,
         "version": 1,
         "revision": first["revision"],
         "md5": hashlib.md5(b"a: 1\n").hexdigest(),
@@ -267,7 +267,7 @@ def test_error_contains_the_request_id(admin, app):
 def test_deleted_config_returns_404_with_an_explanation(admin, key):
     published = admin.publish(key, b"a: 1\n")
     deleted = admin.delete(config(key), query={"comment": "no longer needed"}, expect=200).json()
-    assert (deleted["key"], deleted["version"]) == (key, 1)
+    assert (deleted["address"], deleted["version"]) == (key, 1)
     assert deleted["revision"] > published["revision"]
     answer = admin.get(config(key), expect=404)
     assert answer.headers["X-Config-Deleted"] == "true"
@@ -335,7 +335,7 @@ def test_accepts_content_up_to_the_limit_and_returns_413_above(admin, app):
 
 def test_too_many_configs_are_no_reason_to_repeat_the_request(admin, app):
     """As 429 with Retry-After would say."""
-    items = [{"key": f"dev/{app}/default/{number}.txt", "content": "x"} for number in range(1001)]
+    items = [{"address": f"dev/{app}/default/{number}.txt", "content": "x"} for number in range(1001)]
     assert has_reason(admin.post("/v1/configs", {"configs": items}, expect=400), "transaction_too_long", max=1000)
     assert has_reason(
         admin.post("/v1/change-requests", {"title": "many", "configs": items}, expect=400),
@@ -363,7 +363,7 @@ def test_keys_can_contain_any_printable_text(admin, key):
     content = b"{}"
     admin.publish(key, content)
     assert admin.read(key).body == content
-    assert key in {item["key"] for item in admin.items("/v1/configs", application=key.split("/")[1])}
+    assert key in {item["address"] for item in admin.items("/v1/configs", application=key.split("/")[1])}
     admin.delete(config(key), expect=200)
 
 
@@ -434,10 +434,10 @@ def many(admin):
 def test_list_omits_content(admin, many):
     items = admin.items("/v1/configs", application=many)
     assert len(items) == 25
-    keys = [item["key"] for item in items]
+    keys = [item["address"] for item in items]
     assert keys == sorted(keys)
-    item = next(i for i in items if i["key"] == "dev/many/default/group1/03.yaml")
-    read = admin.read(item["key"])
+    item = next(i for i in items if i["address"] == "dev/many/default/group1/03.yaml")
+    read = admin.read(item["address"])
     assert (item["environment"], item["application"], item["cluster"], item["name"]) == (
         "dev",
         "many",
@@ -461,7 +461,7 @@ def test_pages_contain_each_config_once(admin, many, limit):
             "/v1/configs", query={"application": many, "limit": limit, "cursor": cursor}, expect=200
         ).json()
         assert len(page["items"]) <= limit
-        keys += [item["key"] for item in page["items"]]
+        keys += [item["address"] for item in page["items"]]
         if "next" not in page:
             break
         cursor = page["next"]

@@ -91,7 +91,7 @@ def test_rolls_back_all_changes_of_a_revision(admin, app):
     files = {"default/old.yaml": "a: 2\n", "default/new.yaml": "b: 1\n"}
     imported = admin.post(f"/v1/import/dev/{app}", zipped(files), expect=200).json()
     changes = admin.get(f"/v1/revisions/{imported['revision']}", expect=200).json()["changes"]
-    assert {c["key"]: c["version_before"] for c in changes} == {old: 1, new: 0}
+    assert {c["address"]: c["version_before"] for c in changes} == {old: 1, new: 0}
     admin.post(f"/v1/revisions/{imported['revision']}/rollback", expect=200)
     assert admin.read(old).body == b"a: 1\n"
     admin.get(config(new), expect=404)
@@ -168,7 +168,7 @@ def test_import_of_drafts_saves_none_if_one_belongs_to_another_user(cli, admin, 
                 "apply", tmp_path / "files", "--to", f"dev/{app}/default", "--draft", "--yes", *more, expect=1
             ).stderr
         )
-    assert [each["key"] for each in admin.items("/v1/drafts", application=app)] == [f"dev/{app}/default/b.yaml"]
+    assert [each["address"] for each in admin.items("/v1/drafts", application=app)] == [f"dev/{app}/default/b.yaml"]
 
 
 def test_import_does_not_restore_a_deleted_config(cli, admin, app, tmp_path):

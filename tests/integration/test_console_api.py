@@ -39,17 +39,17 @@ def test_wait_ends_with_the_session(node, admin, app):
 
 def test_check_reports_the_errors_of_a_publish(admin, key):
     broken = "port: 1\nport: 2\n"
-    checked = admin.post("/v1/check", {"key": key, "content": broken}, expect=200).json()
+    checked = admin.post("/v1/check", {"address": key, "content": broken}, expect=200).json()
     assert checked["format"] == "yaml"
     [problem] = checked["problems"]
     assert (problem["severity"], problem["line"], problem["column"]) == ("error", 2, 1)
     assert problem["message"] == admin.put(config(key), broken.encode(), expect=400).json()["error"]["message"]
-    assert admin.post("/v1/check", {"key": key, "content": "port: 1\n"}, expect=200).json()["problems"] == []
+    assert admin.post("/v1/check", {"address": key, "content": "port: 1\n"}, expect=200).json()["problems"] == []
 
 
 def search(client, text, where, app):
     found = client.items("/v1/configs", application=app, q=text, **{"in": where})
-    return {each["key"].rsplit("/", 1)[1]: each.get("matches") for each in found}
+    return {each["address"].rsplit("/", 1)[1]: each.get("matches") for each in found}
 
 
 def test_search_returns_the_matching_positions(admin, app):
@@ -90,7 +90,7 @@ def test_several_drafts_are_published_in_one_commit_with_their_authors(node, adm
     writer = log_in(node, f"writer-{app}", "a good password")
     keys = [f"dev/{app}/default/{name}.yaml" for name in "ab"]
     items = [
-        {"key": key, "draft_revision": writer.put(draft(key), b"a: 1\n", expect=200).json()["revision"]} for key in keys
+        {"address": key, "draft_revision": writer.put(draft(key), b"a: 1\n", expect=200).json()["revision"]} for key in keys
     ]
     writer.post("/v1/configs", {"configs": items}, expect=403)
     published = admin.post("/v1/configs", {"configs": items}, expect=200).json()

@@ -87,7 +87,7 @@ def test_instances_follow_what_the_visitor_does(start):
     visits, gateway = (f"prod/petclinic-{name}/default/application.yml" for name in ("visits", "gateway"))
 
     [waiting] = demo.ask("change", "list", "--waiting")
-    assert (waiting["author"], waiting["configs"][0]["key"]) == ("chen", visits)
+    assert (waiting["author"], waiting["configs"][0]["address"]) == ("chen", visits)
     assert demo.run("change", "publish", str(waiting["number"]), "--yes").returncode == 1
     demo.ask("change", "approve", str(waiting["number"]), "--if-match", str(waiting["revision"]))
     demo.ask("change", "publish", str(waiting["number"]), "--yes")

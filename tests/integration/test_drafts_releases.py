@@ -10,7 +10,7 @@ from harness.client import config, draft, releases
 def test_draft_is_hidden_from_clients_until_published(admin, key):
     admin.publish(key, b"a: 1\n")
     saved = admin.put(draft(key), b"a: 2\n", expect=200).json()
-    assert saved["key"] == key and saved["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
+    assert saved["address"] == key and saved["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
     assert admin.read(key).body == b"a: 1\n"
     got = admin.get(draft(key), expect=200)
     assert (got.body, got.headers["X-Config-Base-Version"], got.headers["X-Config-Format"]) == (b"a: 2\n", "1", "yaml")
@@ -54,7 +54,7 @@ def test_publish_can_name_the_reviewed_draft(admin, key):
 
 def test_discarded_draft_is_deleted(admin, key):
     admin.put(draft(key), b"a: 1\n", expect=200)
-    assert admin.delete(draft(key), expect=200).json()["key"] == key
+    assert admin.delete(draft(key), expect=200).json()["address"] == key
     admin.get(draft(key), expect=404)
     admin.delete(draft(key), expect=404)
     admin.put(config(key), query={"from": "draft"}, expect=404)
@@ -75,7 +75,7 @@ def test_list_omits_the_content_of_drafts(admin, app):
     for name in ("a.yaml", "b.json", "c.txt"):
         admin.put(draft(f"dev/{app}/default/{name}"), b"{}", expect=200)
     items = admin.items("/v1/drafts", application=app)
-    assert [i["key"] for i in items] == [f"dev/{app}/default/{n}" for n in ("a.yaml", "b.json", "c.txt")]
+    assert [i["address"] for i in items] == [f"dev/{app}/default/{n}" for n in ("a.yaml", "b.json", "c.txt")]
     assert [i["format"] for i in items] == ["yaml", "json", "text"]
     assert {(i["author"], i["size"], i["base_version"]) for i in items} == {("admin", 2, 0)}
     assert len(admin.items("/v1/drafts", application=app, prefix="b", limit=1)) == 1

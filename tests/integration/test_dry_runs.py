@@ -136,11 +136,11 @@ def test_returns_no_body_and_changes_nothing(admin, key):
     assert admin.put(config(key), NEW.encode(), **dry).body == b""
     admin.delete(config(key), **dry)
     admin.post(releases(key), query={"dry_run": "true", "rollback": 1}, expect=204)
-    admin.post("/v1/configs", {"configs": [{"key": key, "content": NEW}]}, **dry)
+    admin.post("/v1/configs", {"configs": [{"address": key, "content": NEW}]}, **dry)
     admin.put(f"/v1/gray/{key}", {"content": NEW}, query={"dry_run": "true", "gray": "canary"}, expect=204)
     admin.put(config(key), NEW.encode(), query={"dry_run": "true"}, headers={"If-Match": '"1"'}, expect=412)
     assert admin.read(key).revision == before
-    assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
+    assert admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"] == []
 
 
 def test_rejects_a_gray_release_of_too_many_instances(cli, admin, key):

@@ -47,8 +47,8 @@ def publish_draft(admin, key):
 WAYS_IN = {
     "publish": lambda admin, key: admin.put(config(key), b"a: 9\n"),
     "draft": publish_draft,
-    "several": lambda admin, key: admin.post("/v1/configs", {"configs": [{"key": key, "content": "a: 9\n"}]}),
-    "several, deleting": lambda admin, key: admin.post("/v1/configs", {"configs": [{"key": key, "delete": True}]}),
+    "several": lambda admin, key: admin.post("/v1/configs", {"configs": [{"address": key, "content": "a: 9\n"}]}),
+    "several, deleting": lambda admin, key: admin.post("/v1/configs", {"configs": [{"address": key, "delete": True}]}),
     "delete": lambda admin, key: admin.delete(config(key)),
     "rollback": lambda admin, key: admin.post(releases(key), query={"rollback": 1}),
     "rollback of a revision": roll_back_revision,

@@ -285,5 +285,5 @@ def test_encrypted_profile_is_reported(admin, place, key):
 
 def test_check_names_passwords_in_plain_text(admin, place, key):
     content = f"db:\n  password: hunter2\n  size: 1\napi:\n  password: {seal(admin, place, b'x')}\n"
-    checked = admin.post("/v1/check", {"key": key, "content": content}, expect=200).json()
+    checked = admin.post("/v1/check", {"address": key, "content": content}, expect=200).json()
     assert checked["plain_secrets"] == [{"key": "db.password", "line": 2}]

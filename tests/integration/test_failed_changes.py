@@ -48,7 +48,7 @@ def chat(admin, app, key):
 def three_instances(node, admin, app, key, on_bad, anonymous=False):
     token = None if anonymous else make_key(admin, app)["key"]
     with contextlib.closing(Fleet(node.port, key, token, [LongPoll], on_bad)) as fleet:
-        fleet.start(3).wait_for(lambda: len(admin.items("/v1/instances", key=key)) == 3, "all instances are listed")
+        fleet.start(3).wait_for(lambda: len(admin.items("/v1/instances", address=key)) == 3, "all instances are listed")
         yield fleet
 
 
@@ -68,7 +68,7 @@ def test_refused_change_is_marked_told_and_rolled_back_by_its_command(node, admi
         revision = admin.publish(key, content("bad"))["revision"]
         change = failed_change(admin, app, fleet)
         reason = change["failure"]["reason"]
-        assert change["revision"] == revision and change["failure"] == {"key": key, "reason": reason}
+        assert change["revision"] == revision and change["failure"] == {"address": key, "reason": reason}
         assert reason.endswith("refused it") and any(name in reason for name in fleet.got("bad"))
 
         command = f"config-center rollback --revision {revision}"

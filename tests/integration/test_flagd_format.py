@@ -85,7 +85,7 @@ def test_no_way_of_publishing_accepts_broken_flags(admin, cli, shop):
     ):
         assert has_reason(cli(*command, expect=1).stderr, "flagd_unknown_default", name="odl", flag="page"), command
     assert admin.get(config(key)).text == CASES["booleans"]["content"]
-    [problem] = admin.post("/v1/check", {"key": key, "content": BROKEN}, expect=200).json()["problems"]
+    [problem] = admin.post("/v1/check", {"address": key, "content": BROKEN}, expect=200).json()["problems"]
     assert (problem["severity"], problem["code"], problem["line"]) == ("error", "flagd", 1)
 
 

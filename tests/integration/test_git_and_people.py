@@ -227,7 +227,7 @@ def test_a_restore_does_not_forget_a_stopped_rollout(make_node, command, tmp_pat
     Client(node, made["key"], checked=False).get(config(job.key), headers={"X-Config-Instance": "a"}, expect=200)
     job.rules(steps={"percents": [50, 100], "every": "1h"})
     job.apply("pool: 0\n", "--no-wait")
-    [rollout] = admin.items("/v1/gray", key=job.key)
+    [rollout] = admin.items("/v1/gray", address=job.key)
     admin.delete(f"/v1/gray/{job.key}", query={"gray": rollout["name"]}, expect=200)
     node.stop()
     backup = command.json("backup", "create", tmp_path, "--data-dir", node.data)["file"]
@@ -243,7 +243,7 @@ def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_sourc
     Client(node, made["key"], checked=False).get(config(job.key), headers={"X-Config-Instance": "a"}, expect=200)
     job.rules(steps={"percents": [50, 100], "every": "1h"})
     job.apply("pool: 0\n", "--no-wait")
-    [rollout] = admin.get("/v1/gray", query={"key": job.key}).json()["items"]
+    [rollout] = admin.get("/v1/gray", query={"address": job.key}).json()["items"]
     assert rollout["source"] == SOURCE
     admin.delete(f"/v1/gray/{job.key}", query={"gray": rollout["name"]}, expect=200)
     assert has_reason(job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1), "pipeline_rollout_stopped", author="admin")
@@ -281,14 +281,14 @@ def test_a_run_with_another_title_and_the_same_contents_updates_its_request(job,
 
 
 def test_contents_that_were_sent_back_stay_so_for_others_but_confirm_no_guess(admin, make_user, key):
-    configs = [{"key": key, "content": "pin: 1111\n"}, {"key": f"{key}.yaml", "content": "b: 1\n"}]
+    configs = [{"address": key, "content": "pin: 1111\n"}, {"address": f"{key}.yaml", "content": "b: 1\n"}]
     first = admin.post(REQUESTS, {"title": "First", "configs": configs}, expect=201).json()
     review(admin, first, "send_back", text="no")
     other, again = make_user("developer"), {"title": "Again", "configs": configs[::-1]}
     same = other.post(REQUESTS, again, expect=200).json()
     assert (same["number"], same["title"], same["status"]) == (first["number"], "First", "sent_back")
 
-    configs = [{"key": key, "content": "pin: 2222\n", "secret": True}]
+    configs = [{"address": key, "content": "pin: 2222\n", "secret": True}]
     review(admin, admin.post(REQUESTS, {"title": "Pin", "configs": configs}, expect=201).json(), "send_back", text="no")
     other.post(REQUESTS, {"title": "A guess", "configs": configs}, expect=201)
 
@@ -335,7 +335,7 @@ def test_passwords_in_clear_text_are_named_without_their_values(job, cli, admin,
     cli("lint", "--strict", "--allow-passwords", job.file)
     admin.publish(job.key.replace("a.yaml", "b.yaml"), "password: hunter2\n", secret="true")
     found = cli.json("secret", "find", job.environment)
-    assert [(each["key"], each["matches"]) for each in found] == [(job.key, [{"line": 2, "key": "db.password"}])]
+    assert [(each["address"], each["matches"]) for each in found] == [(job.key, [{"line": 2, "key": "db.password"}])]
     assert "hunter2" not in said + linted + cli("secret", "find").stdout
     assert make_user("viewer", environment="dev").items("/v1/configs", **{"in": "passwords"}) == []
 

@@ -33,7 +33,7 @@ def put_gray(admin, key, name, content):
 
 
 def running(admin, key):
-    return [each["name"] for each in admin.items("/v1/gray", key=key)]
+    return [each["name"] for each in admin.items("/v1/gray", address=key)]
 
 
 def preview(admin, **target):

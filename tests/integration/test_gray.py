@@ -182,7 +182,7 @@ def test_selects_instances_by_label_address_or_name(node, admin, instance, key):
     start(admin, key, "half", b"color=half\n", percent=50)
     by_name = {name: seen(X_Config_Instance=name) for name in (f"shop-{number}" for number in range(20))}
     assert set(by_name.values()) == {b"color=half\n", MAIN}, "one address, many instances"
-    listed = {each["instance"]: each["gray"] for each in admin.items("/v1/instances", key=key) if each["instance"]}
+    listed = {each["instance"]: each["gray"] for each in admin.items("/v1/instances", address=key) if each["instance"]}
     assert listed == {name: "half" if content != MAIN else "" for name, content in by_name.items()}
 
 
@@ -293,7 +293,7 @@ def test_promotion_changes_nothing_for_instances_that_had_it(admin, instance, ke
     after = instance.at(have[0]).get(config(key))
     assert (after.etag, after.revision, after.body) == (before.etag, before.revision, GRAY)
     assert who_has(instance, addresses=ADDRESSES[:20]) == set(ADDRESSES[:20])
-    assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
+    assert admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"] == []
     newest = admin.get(f"/v1/releases/{key}", expect=200).json()["items"][0]
     assert newest["comment"] == "no errors"
     assert [each["action"] for each in admin.items("/v1/audit", target=key) if each["action"].startswith("gray.")] == [
@@ -343,7 +343,7 @@ def test_secret_configs_have_secret_gray_releases(node, admin, instance, key, ma
     started = start(admin, key, content=b"password=new\n", percent=50)
     assert started["secret"] and started["size"] == 0
     publisher = make_user("publisher")
-    [shown] = publisher.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
+    [shown] = publisher.get("/v1/gray", query={"address": key}, expect=200).json()["items"]
     assert (shown["size"], shown["md5"], shown["sha256"]) == (0, "", "")
     assert publisher.read(key, gray="canary").body == b"***"
     assert admin.read(key, gray="canary").body == b"password=new\n"
@@ -358,7 +358,7 @@ def test_deletion_of_the_config_ends_it(admin, instance, key):
     start(admin, key)
     admin.delete(config(key), expect=200)
     instance.get(config(key), expect=404)
-    assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
+    assert admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"] == []
     admin.put(gray(key), {"content": "a=1\n"}, query={"gray": "canary"}, expect=404)
     admin.publish(key, b"color=new\n")
     assert instance.native() == b"color=new\n"
@@ -418,7 +418,7 @@ def guard():
 
 
 def the_only(admin, key):
-    items = admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
+    items = admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"]
     return items[0] if items else None
 
 
@@ -502,7 +502,7 @@ def test_an_instance_has_the_new_version_of_a_promoted_gray_release_without_aski
     instance.get(config(key))
     getattr(admin, method)(gray(key), query={"gray": "canary"}, expect=200)
     for path in ("/v1/instances", "/v1/instances/counts"):
-        [item] = admin.get(path, query={"key": key}, expect=200).json()["items"]
+        [item] = admin.get(path, query={"address": key}, expect=200).json()["items"]
         assert (item["version"], item["gray"]) == held
 
 
@@ -684,7 +684,7 @@ def test_writes_of_other_protocols_name_the_gray_releases(node, admin, instance,
 
 def test_change_request_warns_if_its_gray_release_selects_no_instance(cli, admin, instance, key):
     instance.native()
-    request = {"title": "gray", "configs": [{"key": key, "content": GRAY.decode()}]}
+    request = {"title": "gray", "configs": [{"address": key, "content": GRAY.decode()}]}
     number = admin.post("/v1/change-requests", request, expect=201).json()["number"]
     publish = ("change", "publish", number, "--gray", "canary", "--yes")
     assert "matches no instance" in cli(*publish, "--label", "canray").stderr
@@ -737,7 +737,7 @@ def test_variables_can_name_an_instance(node, admin, instance, key, tmp_path):
         CONFIG_CENTER_INSTANCE="shop-7",
     )
     assert reads("get", key, binary=True).stdout == GRAY
-    [known] = [each for each in admin.items("/v1/instances", key=key) if each["instance"]]
+    [known] = [each for each in admin.items("/v1/instances", address=key) if each["instance"]]
     assert (known["instance"], known["gray"]) == ("shop-7", "canary")
 
 

@@ -65,7 +65,7 @@ def variants_of(operation, number):
     queries = [{}]
     queries += [{"limit": 1}, {"limit": 2}] if "limit" in names else []
     queries += [{"dry_run": "true"}] if "dry_run" in names else []
-    queries += [{"key": CONFIG}] if "key" in names else []
+    queries += [{"address": CONFIG}] if "address" in names else []
     queries += [{"prefix": prefix} for prefix in PREFIXES[1:]] if "prefix" in names else []
     queries += [{"app": "app1"}] if "app" in names else []
     queries += [{"application": "app1"}] if "application" in names else []
@@ -81,11 +81,11 @@ MORE = {
     "/v1/rollback": [request("/v1/rollback", revision=revision) for revision in REVISIONS_OF_OBJECTS],
     "/v1/watch": [
         request("/v1/watch", {"items": [{kind: text, "revision": 0}]}, wait="0s")
-        for kind, text in (("key", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", FOLDER))
+        for kind, text in (("address", CONFIG), ("prefix", "dev/"), ("prefix", "dev/app"), ("prefix", FOLDER))
     ],
     "/v1/schemas/propose": [request("/v1/schemas/propose", {"configs": ["dev/*/*/a.yaml"]})],
-    "/v1/gray/preview": [request("/v1/gray/preview", {"keys": [CONFIG], "name": "canary", "percent": 100})],
-    "/v1/check": [request("/v1/check", {"key": SECRET, "content": "a: [\n"})],
+    "/v1/gray/preview": [request("/v1/gray/preview", {"configs": [CONFIG], "name": "canary", "percent": 100})],
+    "/v1/check": [request("/v1/check", {"address": SECRET, "content": "a: [\n"})],
 }
 
 # --- the other protocols ---
@@ -172,7 +172,7 @@ def create_objects(node, admin):
     admin.post("/v1/teams/team1/grants", {"role": "viewer", "team": "team1"}, expect=200)
     admin.put("/v1/schemas/" + CONFIG, {"type": "object"}, expect=201)
     admin.put("/v1/drafts/" + CONFIG, b"a: 2\n", expect=200)
-    change = {"title": "Raise a", "configs": [{"key": CONFIG, "content": "a: 3\n"}]}
+    change = {"title": "Raise a", "configs": [{"address": CONFIG, "content": "a: 3\n"}]}
     number = admin.post("/v1/change-requests", change, expect=201).json()["number"]
     admin.put("/v1/gray/" + CONFIG, {"content": "a: 2\n"}, query={"gray": "canary"}, expect=201)
     key = admin.post("/v1/keys", {"application": "app1", "environment": "dev"}, expect=201).json()

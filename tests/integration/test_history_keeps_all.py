@@ -51,7 +51,7 @@ def test_gray_content_is_hidden_when_its_config_becomes_secret(admin, make_user,
 
 def test_withdrawn_request_shows_what_it_proposed_against_its_base(admin, cli, make_user, key):
     admin.publish(key, b"a: 1\n")
-    wanted = {"title": "t", "configs": [{"key": key, "content": "a: hunter2\n"}]}
+    wanted = {"title": "t", "configs": [{"address": key, "content": "a: hunter2\n"}]}
     number = admin.post("/v1/change-requests", wanted, expect=201).json()["number"]
     cli("change", "withdraw", number, "--yes")
     admin.publish(key, b"a: 2\n")

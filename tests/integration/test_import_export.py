@@ -17,7 +17,7 @@ FILES = {
 
 def test_imports_an_application_in_one_commit_and_exports_the_same(admin, app):
     outcome = admin.post(f"/v1/import/dev/{app}", zipped(FILES), query={"comment": "moved"}, expect=200).json()
-    assert {p["key"] for p in outcome["published"]} == {f"dev/{app}/{name}" for name in FILES}
+    assert {p["address"] for p in outcome["published"]} == {f"dev/{app}/{name}" for name in FILES}
     assert {p["revision"] for p in outcome["published"]} == {outcome["revision"]}
     for name, content in FILES.items():
         assert admin.read(f"dev/{app}/{name}").body == content
@@ -41,7 +41,7 @@ def test_import_skips_unchanged_configs(admin, app):
     first = admin.post(f"/v1/import/dev/{app}", zipped(FILES), expect=200).json()
     changed = {**FILES, "default/application.yaml": b"a: 9\n"}
     second = admin.post(f"/v1/import/dev/{app}", zipped(changed), expect=200).json()
-    by_key = {p["key"]: p for p in second["published"]}
+    by_key = {p["address"]: p for p in second["published"]}
     assert by_key[f"dev/{app}/default/application.yaml"]["version"] == 2
     unchanged = [p for p in second["published"] if p.get("unchanged")]
     assert len(unchanged) == len(FILES) - 1

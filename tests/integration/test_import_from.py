@@ -31,7 +31,7 @@ def environment(cli, app):
 def contents(cli, environment):
     """{application/cluster/name: (format, content)}"""
     return {
-        item["key"].partition("/")[2]: (item["format"], cli("get", item["key"], binary=True).stdout.decode())
+        item["address"].partition("/")[2]: (item["format"], cli("get", item["address"], binary=True).stdout.decode())
         for item in cli.json("list", environment)
     }
 
@@ -71,7 +71,7 @@ def test_repeated_import_keeps_later_changes(cli, admin, environment, tmp_path):
         return {key.rpartition("/")[2]: content for key, (_, content) in contents(cli, environment).items()}
 
     cli(*write(a="1", b="1", c="1"))
-    name = next(item["key"] for item in cli.json("list", environment)).rpartition("/")[0]
+    name = next(item["address"] for item in cli.json("list", environment)).rpartition("/")[0]
     admin.publish(f"{name}/a", b"changed here")
     cli(*write(a="1", b="2", c="1"))
     assert here() == {"a": "changed here", "b": "2", "c": "1"}
@@ -446,12 +446,12 @@ def test_a_beta_release_of_nacos_is_a_gray_release_while_it_runs(cli, admin, env
         for _ in range(2):
             cli("apply", old.url, "--to", environment, "--from", "nacos")
     [gray] = admin.get("/v1/gray", query={"prefix": f"{environment}/"}, expect=200).json()["items"]
-    assert (gray["key"], gray["name"], gray["addresses"]) == (key, "beta", ["10.0.0.7", "127.0.0.1"])
+    assert (gray["address"], gray["name"], gray["addresses"]) == (key, "beta", ["10.0.0.7", "127.0.0.1"])
     assert gray["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
 
     with nacos(NACOS, version) as old:
         assert "abandoned" in cli("apply", old.url, "--to", environment, "--from", "nacos").stderr
-    assert admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"] == []
+    assert admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"] == []
 
 
 def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli, admin, environment):
@@ -461,7 +461,7 @@ def test_a_beta_release_of_nacos_does_not_replace_one_that_was_started_here(cli,
     admin.put(f"/v1/gray/{key}", {"content": "a: 3\n", "percent": 5}, query={"gray": "beta"}, expect=201)
     with nacos(NACOS, 2, betas={("ORDERS", "shop.yml"): ("10.0.0.7", "a: 2\n")}) as old:
         assert "was started here" in cli("apply", old.url, "--to", environment, "--from", "nacos", expect=1).stderr
-    [gray] = admin.get("/v1/gray", query={"key": key}, expect=200).json()["items"]
+    [gray] = admin.get("/v1/gray", query={"address": key}, expect=200).json()["items"]
     assert gray["md5"] == hashlib.md5(b"a: 3\n").hexdigest()
 
 

@@ -53,11 +53,11 @@ class Program:
             assert connection.answer()[0] == 200
 
     def report(self, state, reason="", **more):
-        body = {"state": state, "reason": reason, "configs": [{"key": self.key, **more}]}
+        body = {"state": state, "reason": reason, "configs": [{"address": self.key, **more}]}
         Client(self.node, self.token).post(REPORTS, body, headers={"X-Config-Instance": "10.0.0.7"}, expect=204)
 
     def listed(self, caller=None):
-        return (caller or self.admin).items("/v1/instances", key=self.key)
+        return (caller or self.admin).items("/v1/instances", address=self.key)
 
     def shows(self, *names):
         return [tuple(each.get(name) for name in names) for each in self.listed()]
@@ -114,7 +114,7 @@ def program(node, admin, key):
 def test_waiter_runs_with_the_release_that_it_names_and_is_lost_if_it_starts_again_and_again(program, wait):
     connection = wait(program)
     wait_until(lambda: program.shows("version", "state") == [(1, "running")], "it is listed")
-    address = program.listed()[0]["address"]
+    address = program.listed()[0]["ip"]
 
     def start_again():
         nonlocal connection
@@ -187,7 +187,7 @@ def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program
     [listed] = program.listed()
     assert (listed["version"], listed["state"], listed["refusal"]["version"]) == (1, "refused", 2)
     assert listed["refusal"]["reason"].startswith("the pool is empty\\x1B!") and len(listed["refusal"]["reason"]) < 310
-    [count] = admin.get("/v1/instances/counts", query={"key": program.key}, expect=200).json()["items"]
+    [count] = admin.get("/v1/instances/counts", query={"address": program.key}, expect=200).json()["items"]
     assert (count["version"], count["states"]["refused"]) == (2, 1)
     assert "[0 of 1 instances]  [1 refused]" in cli("history", f"dev/{program.app}").stdout
 
@@ -216,7 +216,7 @@ def test_reason_is_only_for_those_who_may_see_the_content(admin, make_user, prog
 
 def test_report_reaches_only_the_instance_of_its_own_credential(node, admin, program):
     program.read(f"/apollo/dev/configs/{program.app}/default/application?ip=10.0.0.7")
-    body = {"state": "refused", "configs": [{"key": program.key, "revision": program.revision}]}
+    body = {"state": "refused", "configs": [{"address": program.key, "revision": program.revision}]}
     for application, status in ((program.app, 204), ("another", 403)):
         liar = Client(node, admin.post("/v1/keys", {"application": application}, expect=201).json()["key"])
         liar.post(REPORTS, body, headers={"X-Config-Instance": "10.0.0.7"}, expect=status)
@@ -283,4 +283,4 @@ def test_first_read_with_a_new_key_counts_right_after_the_read_of_somebody_else(
         created = admin.post("/v1/keys", {"application": f"app{number}"}, expect=201).json()
         with contextlib.closing(Client(node, created["key"])) as instance:
             instance.read(key)
-        assert admin.get("/v1/instances", query={"key": key}, expect=200).json()["items"], number
+        assert admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"], number

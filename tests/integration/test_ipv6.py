@@ -116,10 +116,10 @@ def test_keys_gray_rules_instances_and_the_audit_log_see_the_plain_address(liste
     assert client_of(node, own, token).read(key).text == "a: 2\n"
     client_of(node, other, token).get("/v1/whoami", expect=401)
 
-    def addresses(path, **query):
-        return wait_until(lambda: {each["address"] for each in admin.items(path, **query)}, path)
+    def addresses(path, member, **query):
+        return wait_until(lambda: {each[member] for each in admin.items(path, **query)}, path)
 
-    assert addresses("/v1/instances", key=key) == addresses("/v1/audit", action="config.publish") == {own}
+    assert addresses("/v1/instances", "ip", address=key) == addresses("/v1/audit", "address", action="config.publish") == {own}
 
     def read_with_grpc(source):
         connection = socket.create_connection(

@@ -29,7 +29,7 @@ def fill(admin):
         body = {"content": content, "percent": 10, "steps": steps}
         admin.put("/v1/gray/" + key, body, query={"gray": "canary"}, expect=201)
     request = change_requests.open_request(admin, "dev/shop/default/new.txt", "proposed\n", secret=True)
-    change_requests.review(admin, request, "comment", text="why?", key="dev/shop/default/new.txt", line=1)
+    change_requests.review(admin, request, "comment", text="why?", address="dev/shop/default/new.txt", line=1)
     subscription = {"environment": "prod", "form": "webhook", "address": HOOK}
     admin.put("/v1/notifications/subscriptions/team", subscription, expect=201)
     return value, request, admin.post("/v1/keys", {"application": "shop", "environment": "dev"}, expect=201).json()

@@ -25,7 +25,7 @@ class Attempt:
     def __init__(self, client, contents):
         self.client, self.contents = client, contents  # {key: content}, all in one commit
         self.request_id = str(uuid.uuid4())
-        self.outcome = None  # [{"key", "version", "revision", …}]
+        self.outcome = None  # [{"address", "version", "revision", …}]
 
     def send(self, client):
         headers = {"Idempotency-Key": self.request_id}
@@ -99,9 +99,9 @@ def check_there(reader, attempt):
     """Every config has the acknowledged version and content, and all have the same revision."""
     assert len({one["revision"] for one in attempt.outcome}) == 1
     for one in attempt.outcome:
-        content = attempt.contents[one["key"]]
-        answer = reader.read(one["key"], version=one["version"])
-        assert answer.body == content, f"{one['key']} version {one['version']} is not what was acknowledged"
+        content = attempt.contents[one["address"]]
+        answer = reader.read(one["address"], version=one["version"])
+        assert answer.body == content, f"{one['address']} version {one['version']} is not what was acknowledged"
         assert answer.revision == one["revision"]
 
 
@@ -126,12 +126,12 @@ def check_whole(reader, attempt):
 def check_histories(reader):
     """Versions without gaps, increasing revisions, and correct checksums."""
     for item in reader.items("/v1/configs", limit=1000):
-        history = reader.items(releases(item["key"]), limit=1000)
-        assert [r["version"] for r in history] == list(range(len(history), 0, -1)), item["key"]
+        history = reader.items(releases(item["address"]), limit=1000)
+        assert [r["version"] for r in history] == list(range(len(history), 0, -1)), item["address"]
         revisions = [r["revision"] for r in history]
-        assert revisions == sorted(set(revisions), reverse=True), item["key"]
+        assert revisions == sorted(set(revisions), reverse=True), item["address"]
         assert item["revision"] == revisions[0]
-        content = reader.read(item["key"]).body
+        content = reader.read(item["address"]).body
         assert hashlib.sha256(content).hexdigest() == history[0]["sha256"] == item["sha256"]
 
 

@@ -18,7 +18,7 @@ LINES = "".join(f"section{number}:\n  timeout: {number}\n" for number in range(1
 
 def publish_all(admin, contents):
     admin.post(
-        "/v1/configs", {"configs": [{"key": key, "content": text} for key, text in contents.items()]}, expect=200
+        "/v1/configs", {"configs": [{"address": key, "content": text} for key, text in contents.items()]}, expect=200
     )
 
 
@@ -30,7 +30,7 @@ def parts(client, path, **query):
 
 
 def found_keys(client, text, **where):
-    return [each["key"] for each in client.items("/v1/configs", q=text, **{"in": "all"}, **where)]
+    return [each["address"] for each in client.items("/v1/configs", q=text, **{"in": "all"}, **where)]
 
 
 def wait_for_index(node):
@@ -138,7 +138,7 @@ def test_long_search_comes_in_parts(admin, cli, app):
     publish_all(admin, {key: LINES + ("last:\n  timeout: 7\n" if key == keys[-1] else "last: 7\n") for key in keys})
     pages = parts(admin, "/v1/configs", q="last.timeout", application=app, **{"in": "keys"})
     assert pages[0]["items"] == [] and 0 < pages[0]["remaining"] < len(keys)
-    assert [each["key"] for page in pages for each in page["items"]] == keys[-1:]
+    assert [each["address"] for page in pages for each in page["items"]] == keys[-1:]
     assert keys[-1] in cli("search", "last.timeout", f"dev/{app}").stdout
 
 
@@ -194,7 +194,7 @@ def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
     wait_until(lambda: [each["version"] for each in admin.items(releases(kept))] == [2], "the old release is deleted")
 
     watched = admin.post("/v1/watch", {"items": [{"prefix": "dev/shop/", "revision": with_both}]}, expect=200)
-    assert [each["key"] for each in watched.json()["changes"]] == [kept]
+    assert [each["address"] for each in watched.json()["changes"]] == [kept]
     assert int(watched.headers["X-Config-Forgotten"]) > with_both
     for path, query in {
         "/v1/rollback": {"place": "dev/shop", "to": with_both},
@@ -221,7 +221,7 @@ def test_watcher_that_was_away_learns_of_a_forgotten_deletion(make_node, tmp_pat
             admin.publish(kept, "a: 2\n")
             wait_until(lambda: admin.get(releases(gone)).status == 404, "the deleted config is forgotten")
             watcher.send_signal(signal.SIGCONT)
-            assert next(each["key"] for each in map(json.loads, watcher.stdout) if each["deleted"]) == gone
+            assert next(each["address"] for each in map(json.loads, watcher.stdout) if each["deleted"]) == gone
         finally:
             watcher.kill()
 
@@ -231,7 +231,7 @@ def test_change_request_keeps_its_deleted_config_until_it_ends_itself(make_node)
     named, other, kept = (f"dev/shop/default/{name}.yaml" for name in ("named", "other", "kept"))
 
     def withdrawn_request(key):
-        opened = admin.post("/v1/change-requests", {"title": "t", "configs": [{"key": key, "content": "a: 2\n"}]})
+        opened = admin.post("/v1/change-requests", {"title": "t", "configs": [{"address": key, "content": "a: 2\n"}]})
         path = f"/v1/change-requests/{opened.json()['number']}"
         admin.post(f"{path}/reviews", {"verdict": "withdraw"}, headers={"If-Match": "*"}, expect=200)
         return path

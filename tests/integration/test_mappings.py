@@ -136,7 +136,7 @@ def test_asks_before_instances_lose_a_config(cli, admin, client, app, group):
     listened = {"Listening-Configs": f"a\x02{group}\x02\x01"}
     client.post("/nacos/v1/cs/configs/listener", query={"accessToken": client.token, **listened}, expect=200)
     assert read_as_nacos(client, group, "a") == "here"
-    wait_until(lambda: admin.items("/v1/instances", key=f"dev/{app}/default/a"), "the instance is known")
+    wait_until(lambda: admin.items("/v1/instances", address=f"dev/{app}/default/a"), "the instance is known")
 
     told = cli("app", "mapping", "set", "nacos-group", group, app + "x", expect=2).stderr
     assert f"1 instance would lose dev/{app}/default/a: 127.0.0.1" in told and "--yes" in told
@@ -150,7 +150,7 @@ def losses(admin, method, mapping, target=None):
     arguments = ({"target": target},) if target else ()
     answer = getattr(admin, method)(f"/v1/mappings/{mapping}", *arguments, query={"dry_run": "true"}, expect=(200, 204))
     found = answer.json().get("losses", []) if answer.body else []
-    return [(each["key"], each.get("instead"), each["instances"]) for each in found]
+    return [(each["address"], each.get("instead"), each["instances"]) for each in found]
 
 
 def test_the_preview_names_only_the_instances_that_send_the_name(admin, client, app, group):

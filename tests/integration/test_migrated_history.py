@@ -120,7 +120,7 @@ def test_second_namespace_does_not_replace_the_configs_of_the_first(admin, key):
     second = {key: history_of("db: two"), f"{key}.new": history_of("a: 1")}
     assert "nacos:one" in str(migrate(admin, second, source="nacos:two", expect=412))
     done = migrate(admin, second, source="nacos:two", skip_conflicts="true")
-    assert ([each["key"] for each in done["conflicts"]], done["other_sources"]) == ([key], ["nacos:one"])
+    assert ([each["address"] for each in done["conflicts"]], done["other_sources"]) == ([key], ["nacos:one"])
     assert (content_of(admin, key), content_of(admin, f"{key}.new")) == ("db: one", "a: 1")
 
 
@@ -131,7 +131,7 @@ def test_deletion_in_the_source_deletes_only_what_it_brought_and_is_unchanged(ad
     admin.publish(changed, "a: 2")
     admin.publish(own, "a: 1")
     listed = admin.items("/v1/migration/configs/dev", limit=2)
-    assert [(each["key"], each["source"], each["changed_here"]) for each in listed if each["key"] in keys] == [
+    assert [(each["address"], each["source"], each["changed_here"]) for each in listed if each["address"] in keys] == [
         (brought, "nacos:one", False),
         (changed, "nacos:one", True),
         (foreign, "apollo", False),

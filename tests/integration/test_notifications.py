@@ -233,7 +233,7 @@ def test_lists_each_failed_message_of_a_large_commit(make_node, hook):
     subscribe(admin, "shop", hook.at("/"), application="shop", events=["publish"])
     admin.post(
         "/v1/configs",
-        {"configs": [{"key": f"dev/shop/default/{n}.txt", "content": "x"} for n in range(250)]},
+        {"configs": [{"address": f"dev/shop/default/{n}.txt", "content": "x"} for n in range(250)]},
         expect=(200, 201),
     )
     wait_until(lambda: len(deliveries(admin, "shop", state="failed", limit=1000)) == 250, "all are given up", 120)
@@ -285,14 +285,14 @@ def test_a_subscription_gets_only_its_part_of_a_change_request(admin, app, hook)
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/"), application=app)
     configs = [
-        {"key": f"dev/{application}/default/a.yaml", "content": "a: 1\n"} for application in (app, f"{app}-other")
+        {"address": f"dev/{application}/default/a.yaml", "content": "a: 1\n"} for application in (app, f"{app}-other")
     ]
     request = admin.post(REQUESTS, {"title": "Change both", "configs": configs}, expect=201).json()
-    review(admin, request, "comment", text="for the others", key=configs[1]["key"])
+    review(admin, request, "comment", text="for the others", address=configs[1]["address"])
     review(admin, request, "comment", text="for all")
     told = [posted.json()["data"] for posted in hook.wait_for_count(2)]
     assert [data["action"] for data in told] == ["change_request.open", "change_request.comment"]
-    assert told[0]["details"]["configs"] == [configs[0]["key"]] and told[1]["details"]["text"] == "for all"
+    assert told[0]["details"]["configs"] == [configs[0]["address"]] and told[1]["details"]["text"] == "for all"
     assert f"{app}-other" not in str(told)
 
 
@@ -392,7 +392,7 @@ def test_sends_one_chat_message_per_commit(admin, app, hook, form):
     subscribe(admin, app, hook.at("/robot/send?access_token=x"), application=app, form=form, language="zh", **secret)
     admin.post(
         "/v1/configs",
-        {"configs": [{"key": f"dev/{app}/default/{n}.txt", "content": "x"} for n in range(30)]},
+        {"configs": [{"address": f"dev/{app}/default/{n}.txt", "content": "x"} for n in range(30)]},
         expect=(200, 201),
     )
     admin.publish(f"dev/{app}/default/0.txt", "y", comment="二")
@@ -421,7 +421,7 @@ def chat_of(hook, last):
 def test_a_large_commit_with_several_actions_is_one_chat_message(admin, app, hook):
     admin.put(f"/v1/applications/{app}", {}, expect=201)
     subscribe(admin, app, hook.at("/"), application=app, form="slack", events=["publish", "application"])
-    configs = [{"key": f"dev/{app}/c{number}/a.txt", "content": "x"} for number in range(600)]
+    configs = [{"address": f"dev/{app}/c{number}/a.txt", "content": "x"} for number in range(600)]
     admin.post("/v1/configs", {"configs": configs}, expect=(200, 201))  # 1,200 audit records
     admin.publish(f"dev/{app}/c0/last.txt", "x")
     large, _ = chat_of(hook, "last.txt")
@@ -436,11 +436,11 @@ def test_a_chat_says_what_is_to_be_reviewed(admin, make_user, app, hook):
     admin.put(f"/v1/environments/{app}", {"approvals": 2}, expect=200)
     subscribe(admin, app, hook.at("/"), environment=app, form="slack")
     configs = [
-        {"key": key, "content": "pool.size: 3\npassword: swordfish\n"},
-        {"key": secret, "content": "hidden.size: 2\n"},
+        {"address": key, "content": "pool.size: 3\npassword: swordfish\n"},
+        {"address": secret, "content": "hidden.size: 2\n"},
     ]
     request = admin.post(REQUESTS, {"title": "Smaller pool", "description": "Too many", "configs": configs}).json()
-    review(admin, request, "comment", text="why three?", key=key, line=1)
+    review(admin, request, "comment", text="why three?", address=key, line=1)
     review(make_user("admin"), request)
     opened, commented, approved = chat_of(hook, "approved")
     for part in ("Smaller pool", "Too many", "pool.size: 10 → 3", "password: ***", f"{secret} (secret)", "/changes/"):

@@ -159,7 +159,7 @@ class Sweep:
         admin.publish(key, b"a: 1\n")
         admin.get(f"/v1/configs/{key}", headers={"X-Config-Instance": "reader"}, expect=200)
         admin.publish(key, b"a: 2\n", expect=202)
-        admin.post("/v1/configs", {"configs": [{"key": key, "content": "a: 2\n"}]}, expect=202)
+        admin.post("/v1/configs", {"configs": [{"address": key, "content": "a: 2\n"}]}, expect=202)
         for place in ("stepped", "stepped/shop"):
             admin.post(f"/v1/import/{place}", zipped({key.removeprefix(place + "/"): "a: 2\n"}), expect=202)
 
@@ -179,7 +179,7 @@ class Sweep:
         merged = "/v1/merged/dev/particular/default"
         admin.post(merged, {"after": admin.post(merged, {}, expect=200).json()["cursor"], "wait": "1ms"}, expect=204)
         start_gray_release(admin, "particular")
-        admin.post("/v1/gray/preview", {"keys": [fill(CONFIG, "particular")], "percent": 1}, expect=412)
+        admin.post("/v1/gray/preview", {"configs": [fill(CONFIG, "particular")], "percent": 1}, expect=412)
         for method, body in (("PUT", {"percent": 20}), ("POST", b""), ("DELETE", b"")):
             admin.send(
                 method,
@@ -195,8 +195,8 @@ class Sweep:
             "/v1/drafts/staging/particular/default/a.yaml", b"a: 9\n", expect=200
         )
         admin.post("/v1/promote", {"from": "dev/particular", "to": "staging"}, expect=412)
-        admin.post("/v1/configs", {"configs": [{"key": key, "content": "a: 4\n", "if_match": 1}]}, expect=412)
-        admin.post("/v1/configs", {"configs": [{"key": "nowhere/a/b/c.yaml", "content": "a: 4\n"}]}, expect=404)
+        admin.post("/v1/configs", {"configs": [{"address": key, "content": "a: 4\n", "if_match": 1}]}, expect=412)
+        admin.post("/v1/configs", {"configs": [{"address": "nowhere/a/b/c.yaml", "content": "a: 4\n"}]}, expect=404)
         admin.delete(f"/v1/configs/{key}", headers={"If-Match": '"1"'}, expect=412)
         schema = f"/v1/schemas/{key}"
         admin.put(schema, {"type": "object"}, expect=201)
@@ -237,7 +237,7 @@ class Sweep:
         admin.delete(f"{request}/publish", expect=412)
         admin.post(
             "/v1/change-requests",
-            {"title": "x", "configs": [{"key": key, "content": "a: 9\n", "if_match": 1}]},
+            {"title": "x", "configs": [{"address": key, "content": "a: 9\n", "if_match": 1}]},
             expect=412,
         )
         for path in ("/v1/environments/dev", "/v1/applications/particular", "/v1/clusters/dev/particular/default"):

@@ -34,7 +34,7 @@ def test_petclinic(make_node, tmp_path, how):
         cli("apply", SOURCE, "--to", where, "--include", "*.yml", "--dry-run")
         assert cli.json("list", where) == []
         outcome = cli.json("apply", SOURCE, "--to", where, "--include", "*.yml", "-m", "as it stands upstream")
-        assert {p["key"] for p in outcome["published"]} == {f"{where}/{name}" for name in FILES}
+        assert {p["address"] for p in outcome["published"]} == {f"{where}/{name}" for name in FILES}
         assert len({p["revision"] for p in outcome["published"]}) == 1
     else:
         for name in FILES:

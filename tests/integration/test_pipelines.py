@@ -99,7 +99,7 @@ def change_requests(admin, app):
     """The contents of the open requests, by their titles."""
     return {
         request["title"]: {
-            config["key"]: config.get("content")
+            config["address"]: config.get("content")
             for config in admin.get(f"/v1/change-requests/{request['number']}").json()["configs"]
         }
         for request in admin.items("/v1/change-requests", application=app)
@@ -179,4 +179,4 @@ def test_apply_includes_hidden_files_and_leaves_excluded_ones_alone(command, adm
     (folder / "README.md").write_text("not in a cluster\n")
     admin.publish(f"dev/{app}/default/notes.md", b"made here")
     command("apply", folder, "--to", f"dev/{app}", "--hidden", "--exclude", "*.md", "--prune", "--yes")
-    assert [each["key"].rpartition("/")[2] for each in command.json("list", f"dev/{app}")] == [".env", "notes.md"]
+    assert [each["address"].rpartition("/")[2] for each in command.json("list", f"dev/{app}")] == [".env", "notes.md"]

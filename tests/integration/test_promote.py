@@ -42,7 +42,7 @@ def promote(client, app, expect=200, source="staging", to="prod", **body):
 
 
 def by_name(promotion):
-    return {one["key"].split("/", 3)[3]: one for one in promotion["configs"]}
+    return {one["address"].split("/", 3)[3]: one for one in promotion["configs"]}
 
 
 def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli, app, keys):
@@ -77,7 +77,7 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
     shown = cli("promote", f"staging/{app}", "prod").stdout
     assert "saved as drafts in prod" in shown and f"config-center draft publish 'prod/{app}/*/*'" in shown
     drafts = admin.items("/v1/drafts", application=app)
-    assert [one["key"] for one in drafts] == [f"prod/{app}/default/{name}" for name in ("application.yaml", "new.yaml")]
+    assert [one["address"] for one in drafts] == [f"prod/{app}/default/{name}" for name in ("application.yaml", "new.yaml")]
     assert len({one["revision"] for one in drafts}) == 1, "all in one commit"
     assert admin.get(draft(keys[1]), expect=200).body == PROMOTED
     assert admin.read(keys[1]).body == TARGET, "nothing is published"
@@ -130,7 +130,7 @@ def test_promotion_can_open_a_change_request(admin, cli, app, keys):
         assert "to be deleted" in cli("promote", f"staging/{app}", "prod", "--prune", *title, "--dry-run").stdout
         assert "opened change request" in cli("promote", f"staging/{app}", "prod", "--prune", *title).stdout
         request = cli.json("promote", f"staging/{app}", "prod", "--prune", *title)
-        assert {config["key"]: config.get("delete", False) for config in request["configs"]} == {
+        assert {config["address"]: config.get("delete", False) for config in request["configs"]} == {
             keys[1]: False,
             only_there: True,
         }
@@ -291,17 +291,17 @@ def test_secret_config_stays_secret_and_needs_the_permission(admin, make_user, a
     promote(admin, app, take=["pin"])
     [seen] = admin.items("/v1/drafts", application=app)
     assert seen["secret"] is True
-    assert developer.get(draft(seen["key"]), expect=200).body == b"***"
+    assert developer.get(draft(seen["address"]), expect=200).body == b"***"
     # Nor by way of a change request.
-    wanted = {"key": seen["key"], "draft_revision": seen["revision"]}
+    wanted = {"address": seen["address"], "draft_revision": seen["revision"]}
     developer.post("/v1/change-requests", {"title": "pins", "configs": [{**wanted, "secret": False}]}, expect=403)
     request = developer.post("/v1/change-requests", {"title": "pins", "configs": [wanted]}, expect=201).json()["number"]
     assert "staging-pin" not in developer.get(f"/v1/change-requests/{request}", expect=200).text
     publisher = make_user("publisher", application=app)
-    publisher.put(config(seen["key"]), query={"from": "draft", "secret": "false"}, expect=403)
-    publisher.put(config(seen["key"]), query={"from": "draft"}, expect=201)
-    assert developer.get(config(seen["key"]), expect=200).body == b"***"
-    assert admin.get(config(seen["key"]), expect=200).body == b"pin=staging-pin\n"
+    publisher.put(config(seen["address"]), query={"from": "draft", "secret": "false"}, expect=403)
+    publisher.put(config(seen["address"]), query={"from": "draft"}, expect=201)
+    assert developer.get(config(seen["address"]), expect=200).body == b"***"
+    assert admin.get(config(seen["address"]), expect=200).body == b"pin=staging-pin\n"
 
 
 def test_single_encrypted_values_are_encrypted_for_the_target(admin, cli, make_user, app):

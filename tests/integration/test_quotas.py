@@ -26,7 +26,7 @@ def test_keys_share_the_rate_limit_of_their_application(make_node):
 
 def test_document_that_becomes_too_large_is_refused(admin, key):
     assert has_reason(admin.put(config(key), aliases(6), expect=400), "flat_size_too_large")
-    checked = admin.post("/v1/check", {"key": key, "content": aliases(6)}, expect=200).json()
+    checked = admin.post("/v1/check", {"address": key, "content": aliases(6)}, expect=200).json()
     assert has_reason(json.dumps(checked["problems"]), "flat_size_too_large")
     admin.publish(key, aliases(3))
 

@@ -9,7 +9,7 @@ def changes(client, **query):
 
 
 def publish_together(admin, contents):
-    configs = [{"key": key, "content": content} for key, content in contents.items()]
+    configs = [{"address": key, "content": content} for key, content in contents.items()]
     return admin.post("/v1/configs", {"configs": configs}, expect=(200, 201)).json()["revision"]
 
 

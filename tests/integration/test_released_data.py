@@ -97,7 +97,7 @@ def check_that_work_continues(author, reviewer):
     assert author.read(GRAY).json() == {"checkout": "new"}
 
     assert "approval" in author.put(config(APPLICATION), "pool: 11\n", expect=403).text
-    invalid = {"title": "Not a number", "configs": [{"key": APPLICATION, "content": "pool: many\n"}]}
+    invalid = {"title": "Not a number", "configs": [{"address": APPLICATION, "content": "pool: many\n"}]}
     assert "must be an integer" in author.post("/v1/change-requests", invalid, expect=400).text
     approve_and_publish(2, author, reviewer)
     assert author.read(REVIEWED).text == "orders: 3\n"
@@ -115,6 +115,14 @@ def test_backup_restores_with_nothing_lost(node, restore):
     check_answers(user("admin"), recorded)
     check_access(node, recorded)
     check_that_work_continues(user("zhang"), user("maria"))
+
+
+def test_agents_and_pipelines_of_1_x_can_publish_watch_and_report(make_node):
+    client = log_in(make_node(), checked=False)
+    client.post("/v1/configs", {"configs": [{"key": MESSAGES, "content": "a=1"}]}, expect=200)
+    [change] = client.post("/v1/watch", {"items": [{"key": MESSAGES}]}, expect=200).json()["changes"]
+    assert (change["key"], change["version"]) == (MESSAGES, 1)
+    client.post("/v1/instances/reports", {"state": "applied", "configs": [{"key": MESSAGES}]}, expect=204)
 
 
 @pytest.mark.parametrize("log", ["raft", "restoring/raft"])

@@ -45,7 +45,7 @@ def require(admin, app, keys):
 def both(admin, app, keys):
     """An open request with both configs, each of which needs an approval."""
     admin.put(f"/v1/environments/{app}", {"approvals": 1}, expect=200)
-    configs = [{"key": key, "content": "a: 2\n"} for key in keys.values()]
+    configs = [{"address": key, "content": "a: 2\n"} for key in keys.values()]
     return admin.post(REQUESTS, {"title": "Git main", "configs": configs}, expect=201).json()
 
 
@@ -76,7 +76,7 @@ def test_each_team_approves_its_part(admin, make_user, app, shop, travel, keys, 
 
 def test_a_role_that_is_granted_during_the_review_approves_nothing_unseen(admin, make_user, shop, travel, keys, both):
     li = make_user("publisher", application=shop)
-    seen = [each["key"] for each in read(li, both)["configs"]]
+    seen = [each["address"] for each in read(li, both)["configs"]]
     admin.post(f"/v1/users/{li.name}/grants", {"role": "publisher", "application": travel}, expect=200)
     review(li, both, configs=[keys[shop] + ".other"], expect=403)
     assert review(li, both, configs=seen).json()["approvals_missing"] == 1
@@ -87,9 +87,9 @@ def test_a_team_learns_no_names_of_the_other_configs(admin, make_user, app, shop
     li = make_user("publisher", application=shop)
     path = f"{REQUESTS}/{both['number']}"
     review(admin, both, "comment", text="for all")
-    review(admin, both, "comment", text="for the others", key=keys[travel], line=1)
+    review(admin, both, "comment", text="for the others", address=keys[travel], line=1)
     seen = read(li, both)
-    assert ([each["key"] for each in seen["configs"]], seen["other_configs"]) == ([keys[shop]], 1)
+    assert ([each["address"] for each in seen["configs"]], seen["other_configs"]) == ([keys[shop]], 1)
     assert [each["text"] for each in seen["events"] if each["what"] == "comment"] == ["for all"]
     assert li.items(REQUESTS, environment=app, application=shop)
 
@@ -102,7 +102,7 @@ def test_a_team_learns_no_names_of_the_other_configs(admin, make_user, app, shop
         li.get(REQUESTS, expect=200),
         publish(li, both, expect=403),
         review(li, both, "withdraw", expect=403),
-        li.put(path, {"configs": [{"key": keys[shop], "keep": True}]}, expect=403),
+        li.put(path, {"configs": [{"address": keys[shop], "keep": True}]}, expect=403),
         review(li, both, "comment", text="mine?", thread=3, expect=404),
         review(li, both, "send_back", text="too much"),
     ):

@@ -28,7 +28,7 @@ def update(client, request, expect=200, **body):
 
 
 def correct(client, request, content):
-    return update(client, request, configs=[{"key": request["configs"][0]["key"], "content": content}])
+    return update(client, request, configs=[{"address": request["configs"][0]["address"], "content": content}])
 
 
 def comments(client, request):
@@ -72,8 +72,8 @@ def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, ma
     for each in keys:
         secret = {"secret": "true"} if each == keys[-1] else {}
         admin.put(config(each), b"redis:\n  timeout: 200\n", query=secret, headers=EMERGENCY, expect=201)
-    configs = [{"key": each, "content": "redis:\n  timeout: 500\n"} for each in keys] + [
-        {"key": guarded, "delete": True}
+    configs = [{"address": each, "content": "redis:\n  timeout: 500\n"} for each in keys] + [
+        {"address": guarded, "delete": True}
     ]
     li, zhang = make_user("publisher"), make_user("publisher")
     request = li.post(REQUESTS, {"title": "Wait longer", "configs": configs}, expect=201).json()
@@ -99,7 +99,7 @@ def test_summary_groups_the_keys_of_all_configs_also_after_the_publish(admin, ma
 
 def test_a_request_keeps_its_difference_and_its_comments_after_its_gray_release(admin, cli, make_user, guarded):
     request = open_request(make_user("developer"), guarded)
-    review(admin, request, "comment", text="why?", key=guarded, line=1)
+    review(admin, request, "comment", text="why?", address=guarded, line=1)
     review(admin, request)
     cli("change", "publish", request["number"], "--gray", "canary", "--percent", "20")
     cli("gray", "promote", guarded, "canary")
@@ -112,7 +112,7 @@ def test_comments_move_with_their_lines_or_become_outdated(make_user, guarded):
     li, zhang = make_user("developer"), make_user("publisher")
     request = open_request(li, guarded, "a: 2\nb: 2\n")
     for line in (1, 2):
-        review(zhang, request, "comment", text="why?", key=guarded, line=line)
+        review(zhang, request, "comment", text="why?", address=guarded, line=line)
 
     def places():
         return [(each["quote"], each.get("current_line"), "outdated" in each) for each in comments(li, request)]
@@ -121,7 +121,7 @@ def test_comments_move_with_their_lines_or_become_outdated(make_user, guarded):
     assert places() == [("a: 2", 2, False), ("b: 2", None, True)]
     correct(li, request, "a: 2\nb: 2\n")
     assert places() == [("a: 2", 1, False), ("b: 2", None, True)]
-    review(zhang, request, "comment", text="on the text that I saw", key=guarded, line=2)
+    review(zhang, request, "comment", text="on the text that I saw", address=guarded, line=2)
     assert comments(li, request)[-1]["outdated"]
 
 
@@ -151,7 +151,7 @@ def test_comments_on_a_secret_are_as_secret_as_its_content(node, admin, make_use
     li, zhang = make_user("developer"), make_user("publisher")
     admin.put(config(guarded), b"password: old\n", query={"secret": "true"}, headers=EMERGENCY, expect=200)
     request = open_request(li, guarded, "password: correct-horse\n")
-    review(admin, request, "comment", text="correct-horse is weak", key=guarded, line=1)
+    review(admin, request, "comment", text="correct-horse is weak", address=guarded, line=1)
     review(li, request, "comment", text="correct-horse is long", thread=comments(li, request)[0]["id"])
     assert [each["text"] for each in comments(li, request)] == ["correct-horse is weak", "correct-horse is long"]
     assert [each["text"] for each in comments(zhang, request)] == ["***", "***"]
@@ -188,7 +188,7 @@ def test_an_approval_without_reveal_publishes_nothing_after_the_config_has_becom
 
 def open_from_draft(client, key):
     client.put(draft(key), b"a: 50\n", expect=200)
-    configs = [{"key": key, "draft_revision": client.get(draft(key)).revision}]
+    configs = [{"address": key, "draft_revision": client.get(draft(key)).revision}]
     return client.post(REQUESTS, {"title": "Raise a", "configs": configs}, expect=201).json()
 
 

@@ -51,7 +51,7 @@ class Place:
         return self.admin.publish(self.key, content, expect=202, **query)["rollout"]["name"]
 
     def running(self):
-        return [each["name"] for each in self.admin.get("/v1/gray", query={"key": self.key}).json()["items"]]
+        return [each["name"] for each in self.admin.get("/v1/gray", query={"address": self.key}).json()["items"]]
 
     def status(self, name):
         return self.admin.get(f"/v1/rollouts/{name}", expect=200).json()
@@ -103,7 +103,7 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     assert applied.stderr.count("immediately") == 2, "once for each config"
     done = json.loads(applied.stdout)
     assert done["rollout"]["status"] == "published"
-    assert {each["key"].split("/")[-1]: (each["version"], each.get("at_once")) for each in done["published"]} == {
+    assert {each["address"].split("/")[-1]: (each["version"], each.get("at_once")) for each in done["published"]} == {
         "a.yaml": (2, None),
         "unused.yaml": (2, "no_instances"),
         "new.yaml": (1, "new"),
@@ -165,7 +165,7 @@ def test_a_refused_content_reaches_one_instance_and_the_command_shows_why(node, 
     with contextlib.closing(Fleet(node.port, key, token, [Reporter], Refuses("the pool is too small"), None)) as fleet:
         fleet.start(3)
         fleet.wait_for(
-            lambda: [each["state"] for each in admin.items("/v1/instances", key=key)] == ["applied"] * 3,
+            lambda: [each["state"] for each in admin.items("/v1/instances", address=key)] == ["applied"] * 3,
             "all instances have reported",
         )
         assert "the pool is too small" in cli("publish", key, "-f", "-", input=content("bad"), expect=3).stderr

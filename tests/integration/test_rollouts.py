@@ -60,7 +60,7 @@ def make_fleet(node, admin, app, key):
 
 
 def states(admin, key):
-    return {each["instance"] or each["address"]: each["state"] for each in admin.items("/v1/instances", key=key)}
+    return {each["instance"] or each["ip"]: each["state"] for each in admin.items("/v1/instances", address=key)}
 
 
 def read(client, key, name):
@@ -68,7 +68,7 @@ def read(client, key, name):
 
 
 def report(client, key, name, state, expect=204):
-    body = {"state": state, "reason": "a lie", "configs": [{"key": key}]}
+    body = {"state": state, "reason": "a lie", "configs": [{"address": key}]}
     client.post("/v1/instances/reports", body, headers={"X-Config-Instance": name}, expect=expect)
 
 

@@ -61,7 +61,7 @@ def test_apply_to_every_way_to_publish(node, admin, cli, app, key, tmp_path):
         (2, 9, TOLD[0]),
         (3, 3, TOLD[1]),
     ]
-    refused(admin.post("/v1/configs", {"configs": [{"key": key, "content": BAD.decode()}]}))
+    refused(admin.post("/v1/configs", {"configs": [{"address": key, "content": BAD.decode()}]}))
     refused(import_file(admin, app, BAD))
     refused(admin.post(f"/v1/releases/{key}", query={"rollback": 1}))
     refused(admin.post(f"/v1/revisions/{admin.get(config(key)).revision}/rollback"))
@@ -89,7 +89,7 @@ def test_refusal_of_a_stored_secret_does_not_reveal_its_keys(admin, make_user, k
     elif way == "revision":
         path, more = f"/v1/revisions/{admin.read(key).revision}/rollback", {}
     elif way == "change request":
-        request = {"title": "Another port", "configs": [{"key": key, "content": BAD.decode()}]}
+        request = {"title": "Another port", "configs": [{"address": key, "content": BAD.decode()}]}
         number = admin.post("/v1/change-requests", request, expect=201).json()["number"]
         path, more = f"/v1/change-requests/{number}/publish", {"body": {}}
     else:

@@ -41,7 +41,8 @@ VALUES = {
     "gray": ["canary"],
     "after": [0],
     "from": ["draft"],
-    "key": ["a", "b", CONFIG],
+    "key": ["a", "b"],
+    "address": [CONFIG],
     "namespace": ["application"],
 }
 IMPORT = zipped({"default/a.yaml": GUESS.encode()})
@@ -59,7 +60,7 @@ MORE = {
         for more in ({}, {"keys": ["b"]})
     ],
     ("PUT", "/v1/change-requests/{number}"): [
-        request("/v1/change-requests/{number}", {"configs": [{"key": CONFIG, "content": SECRETS[0][2]}]})
+        request("/v1/change-requests/{number}", {"configs": [{"address": CONFIG, "content": SECRETS[0][2]}]})
     ],
     ("POST", "/v1/watch"): [request("/v1/watch", {"items": [{"prefix": FOLDER, "revision": 0}]})],
     ("PUT", "/v1/schemas/{env}/{app}/{cluster}/{name}"): [
@@ -146,7 +147,7 @@ class Twin:
         admin.publish(key.replace("a.yaml", "application.yaml"), now, **secret)
         admin.publish(key.replace("dev/", "staging/"), self.content(f"staging/{name}", 0), **secret)
         admin.put("/v1/drafts/" + key, proposed, expect=200)
-        change = {"title": "x", "configs": [{"key": key, "content": proposed}]}
+        change = {"title": "x", "configs": [{"address": key, "content": proposed}]}
         number = admin.post("/v1/change-requests", change, expect=201).json()["number"]
         admin.put("/v1/gray/" + key, {"content": proposed}, query={"gray": "canary"}, expect=201)
         # Too late for the secrets, so that each check of one fails, and could name its keys.

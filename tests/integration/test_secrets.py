@@ -118,10 +118,10 @@ def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
     """A developer proposes the administrator's draft, and replaces it with guesses and back."""
     developer = make_user("developer", application=app)
     admin.put(draft(secret), b"password: new\n", expect=200)
-    hidden = {"key": secret, "draft_revision": int(admin.get(draft(secret), expect=200).headers["X-Config-Revision"])}
+    hidden = {"address": secret, "draft_revision": int(admin.get(draft(secret), expect=200).headers["X-Config-Revision"])}
     request = developer.post("/v1/change-requests", {"title": "x", "configs": [hidden]}, expect=201).json()
     for guess in ("password: old\n", "password: new\n"):
-        for proposed in ({"key": secret, "content": guess, "secret": True}, hidden):
+        for proposed in ({"address": secret, "content": guess, "secret": True}, hidden):
             before, request = (
                 request,
                 developer.put(f"/v1/change-requests/{request['number']}", {"configs": [proposed]}, expect=200).json(),
@@ -130,7 +130,7 @@ def test_change_request_does_not_confirm_a_guess(admin, make_user, app, secret):
 
 
 def test_comparison_with_a_proposed_secret_is_a_reveal(admin, make_user, app, secret):
-    change = {"title": "x", "configs": [{"key": secret, "content": "password: new\n"}]}
+    change = {"title": "x", "configs": [{"address": secret, "content": "password: new\n"}]}
     before = admin.post("/v1/change-requests", change, expect=201).json()
     other = make_user("admin", application=app)
     after = other.put(f"/v1/change-requests/{before['number']}", change, expect=200).json()
@@ -284,7 +284,7 @@ def test_anonymous_callers_see_no_secret(tmp_path):
         listed = anyone.get("/v1/configs", expect=200).json()["items"]
         assert [item["name"] for item in listed] == ["plain.yaml"]
         changes = anyone.post("/v1/watch", {"items": [{"prefix": "dev/", "revision": 0}]}, expect=200).json()["changes"]
-        assert [change["key"] for change in changes] == ["dev/shop/default/plain.yaml"]
+        assert [change["address"] for change in changes] == ["dev/shop/default/plain.yaml"]
     finally:
         with_anonymous.close()
 
@@ -646,13 +646,13 @@ def test_responses_do_not_confirm_a_guess_of_a_single_value(admin, make_user, ap
 WAYS_TO_PUBLISH = {
     "publish": lambda client, key, content: client.put(config(key), content.encode()),
     "another format": lambda client, key, content: client.put(config(key), content.encode(), query={"format": "text"}),
-    "commit": lambda client, key, content: client.post("/v1/configs", {"configs": [{"key": key, "content": content}]}),
+    "commit": lambda client, key, content: client.post("/v1/configs", {"configs": [{"address": key, "content": content}]}),
     "draft": lambda client, key, content: (
         client.put(draft(key), content.encode(), expect=200),
         client.put(config(key), query={"from": "draft"}),
     )[1],
     "change request": lambda client, key, content: client.post(
-        "/v1/change-requests", {"title": "x", "configs": [{"key": key, "content": content}]}
+        "/v1/change-requests", {"title": "x", "configs": [{"address": key, "content": content}]}
     ),
     "import": lambda client, key, content: client.post(
         "/v1/import/" + "/".join(key.split("/")[:2]), zip_of({"/".join(key.split("/")[2:]): content.encode()})

@@ -76,7 +76,7 @@ def test_cookie_is_valid_for_the_whole_api(node, key):
     revision = console.publish(key, large)["revision"]
     assert console.read(key).body == large
     assert console.get(f"/v1/configs/{key}", query={"after": revision - 1, "wait": "30s"}, expect=200).body == large
-    console.post("/v1/watch", {"items": [{"key": key, "revision": 0}]}, expect=200)
+    console.post("/v1/watch", {"items": [{"address": key, "revision": 0}]}, expect=200)
     console.get("/v1/export/dev/" + key.split("/")[1], expect=200)
     console.get("/v1/whoami", query={"consistency": "strong"}, expect=200)
     records = console.items("/v1/audit", action="config.publish", target=key)
@@ -164,4 +164,4 @@ def test_reading_in_the_console_does_not_create_an_instance(admin, app, node):
     key = f"dev/{app}/default/a.txt"
     admin.publish(key, "x")
     begin(node).get(f"/v1/configs/{key}", expect=200)
-    assert admin.get("/v1/instances", query={"key": key}, expect=200).json()["items"] == []
+    assert admin.get("/v1/instances", query={"address": key}, expect=200).json()["items"] == []

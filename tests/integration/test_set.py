@@ -22,7 +22,7 @@ def test_changes_one_key_in_all_configs_in_one_revision(admin, cli, app, keys):
     assert admin.read(shop).body == b"# pool\npool:\n  size: 10  # connections\n"
 
     done = cli.json("set", f"dev/{app}-*/default/application.yaml", "pool.size=20", "-m", "more", "--yes")
-    assert {one["key"] for one in done["published"]} == {shop, pay}
+    assert {one["address"] for one in done["published"]} == {shop, pay}
     assert {one["revision"] for one in done["published"]} == {done["revision"]}
     assert admin.read(shop).body == b"# pool\npool:\n  size: 20  # connections\n"
     assert admin.read(pay).body == b"{pool: {size: 20}, x: y}\n"

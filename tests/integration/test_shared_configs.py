@@ -51,7 +51,7 @@ def team(admin, make_user, env, app):
 def test_members_change_their_config_and_only_read_the_others(team, env, app):
     li = team.li
     li.put(draft(team.owned), b"a: 2\n", expect=(200, 201))
-    assert [each["key"] for each in li.items("/v1/drafts", environment=env, application=SHARED)] == [team.owned]
+    assert [each["address"] for each in li.items("/v1/drafts", environment=env, application=SHARED)] == [team.owned]
     li.publish(team.owned, b"a: 3\n")
     li.publish(team.owned.replace("/default/", "/east/"), b"a: 4\n")
     li.put(f"/v1/gray/{team.owned}", {"content": "a: 5\n", "percent": 10}, query={"gray": "canary"}, expect=201)
@@ -110,7 +110,7 @@ def test_other_teams_do_not_see_the_access_keys_that_read_a_shared_config(node, 
     for key in (team.owned, team.other):
         Client(node, made["key"]).get(config(key), headers={"X-Config-Instance": "other-1"}, expect=200)
     for key, shown in ((team.owned, made["id"]), (team.other, None)):
-        assert [each.get("access_key") for each in team.li.items("/v1/instances", key=key)] == [shown]
+        assert [each.get("access_key") for each in team.li.items("/v1/instances", address=key)] == [shown]
 
 
 def test_a_team_is_deleted_only_after_its_config_was_taken_away(admin, cli, team, app):
@@ -180,9 +180,9 @@ def test_applications_on_one_machine_are_told_apart(admin, readers, read):
     start_for(admin, readers.key, "mail")
     assert "new" in read(readers, "mail")
     assert "old" in read(readers, "shop")
-    listed = admin.items("/v1/instances", key=readers.key)
+    listed = admin.items("/v1/instances", address=readers.key)
     assert sorted((each["application"], each["gray"]) for each in listed) == [("mail", "canary"), ("shop", "")]
-    counts = admin.get("/v1/instances/counts", query={"key": readers.key}, expect=200).json()["applications"]
+    counts = admin.get("/v1/instances/counts", query={"address": readers.key}, expect=200).json()["applications"]
     assert [(each["application"], each["instances"]) for each in counts] == [("mail", 1), ("shop", 1)]
 
 

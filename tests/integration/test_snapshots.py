@@ -31,7 +31,7 @@ def publish(admin, app):
 
 
 def states(admin, app):
-    return {each["key"].rsplit("/")[-1]: each["state"] for each in admin.items("/v1/instances", prefix=f"dev/{app}/")}
+    return {each["address"].rsplit("/")[-1]: each["state"] for each in admin.items("/v1/instances", prefix=f"dev/{app}/")}
 
 
 def test_all_configs_with_keys_are_merged_whatever_their_names_are(program, publish):
@@ -97,7 +97,7 @@ def test_snapshot_never_has_half_of_a_commit(admin, app, program):
     filler = "".join(f"key{number}: {number}\n" for number in range(3000))  # parsed by a worker
 
     def commit(number):
-        configs = [{"key": f"dev/{app}/default/{name}.yaml", "content": f"{filler}{name}: {number}"} for name in "ab"]
+        configs = [{"address": f"dev/{app}/default/{name}.yaml", "content": f"{filler}{name}: {number}"} for name in "ab"]
         admin.post("/v1/configs", {"configs": configs}, expect=200)
 
     commit(0)
@@ -118,7 +118,7 @@ def test_refusal_is_about_the_configs_that_have_changed(admin, app, program, pub
     assert states(admin, app)["b.yaml"] != "applied", "the report was about the content before"
     program.ask(expect=204, after=bad, applied=good, refusal="b must be positive", wait="10ms")
     assert states(admin, app) == {"a.yaml": "applied", "b.yaml": "refused"}
-    [instance] = admin.items("/v1/instances", key=f"dev/{app}/default/b.yaml")
+    [instance] = admin.items("/v1/instances", address=f"dev/{app}/default/b.yaml")
     assert (instance["version"], instance["refusal"]["reason"]) == (1, "b must be positive")
 
 
@@ -128,10 +128,10 @@ def test_older_release_that_a_deletion_uncovers_is_not_applied_yet(admin, app, p
     good = program.ask(cluster="north")["cursor"]
     admin.delete(config(f"dev/{app}/north/a.yaml"), expect=200)
     bad = program.ask(cluster="north", after=good, applied=good, wait="1m")["cursor"]
-    [instance] = admin.items("/v1/instances", key=f"dev/{app}/default/a.yaml")
+    [instance] = admin.items("/v1/instances", address=f"dev/{app}/default/a.yaml")
     assert instance["state"] != "applied"
     program.ask(cluster="north", after=bad, applied=good, refusal="a is wrong")
-    assert [each["state"] for each in admin.items("/v1/instances", key=f"dev/{app}/default/a.yaml")] == ["refused"]
+    assert [each["state"] for each in admin.items("/v1/instances", address=f"dev/{app}/default/a.yaml")] == ["refused"]
 
 
 def test_refused_deletion_shows_at_the_configs_that_are_left(admin, app, program, publish):

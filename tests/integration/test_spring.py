@@ -66,7 +66,7 @@ def shared(admin, publish):
     publish("application-dev.yml", "who: all-dev\n", of="all")
     yield
     for item in admin.items("/v1/configs", application="all"):
-        admin.delete("/v1/configs/" + item["key"], expect=200)
+        admin.delete("/v1/configs/" + item["address"], expect=200)
 
 
 # --- configs at the start of an application ---

@@ -23,7 +23,7 @@ def test_stopping_node_answers_its_watchers(make_node, number):
     at = admin.publish(KEY, b"a: 1\n")["revision"]
     poll = InBackground(lambda: Client(node, admin.token).get(PATH, query={"after": at, "wait": "5m"}))
     watching = InBackground(
-        lambda: Client(node, admin.token).post("/v1/watch", {"wait": "5m", "items": [{"key": KEY, "revision": at}]})
+        lambda: Client(node, admin.token).post("/v1/watch", {"wait": "5m", "items": [{"address": KEY, "revision": at}]})
     )
     stream = Client(node, admin.token).events(PATH)
     stream.next()

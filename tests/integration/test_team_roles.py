@@ -54,7 +54,7 @@ def test_secrets_are_seen_only_where_the_user_also_reads(admin, member, grant, s
     grant(li, "secrets")
     assert li.read(secret).body == SECRET
     li.get(config(other), expect=403)
-    assert [found["key"] for found in li.items("/v1/configs", q="hunter2", **{"in": "content"})] == [secret]
+    assert [found["address"] for found in li.items("/v1/configs", q="hunter2", **{"in": "content"})] == [secret]
     li.put(config(secret), b"password: x\n", expect=403)
     member("secrets").get(config(secret), expect=403)
 

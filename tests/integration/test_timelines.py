@@ -71,7 +71,7 @@ def test_agent_and_watch_read_again_when_revisions_are_repeated(make, cli, tmp_p
 
         def printed():
             lines = watch.output().split("\n")[:-1]
-            return {each["key"]: None if each["deleted"] else each["md5"] for each in map(json.loads, lines)}
+            return {each["address"]: None if each["deleted"] else each["md5"] for each in map(json.loads, lines)}
 
         watch.wait_for(lambda: printed() == {KEY: published["md5"], LOST: None}, "it prints the differences")
 

@@ -67,7 +67,7 @@ def hostile_names(dice, count):
 
 def configs_of(cli, where):
     """{key below the environment: (format, checksum)}"""
-    return {item["key"].partition("/")[2]: (item["format"], item["sha256"]) for item in cli.json("list", where)}
+    return {item["address"].partition("/")[2]: (item["format"], item["sha256"]) for item in cli.json("list", where)}
 
 
 @pytest.mark.parametrize("form", ["folder", "zip"])
@@ -203,7 +203,7 @@ def test_large_import_is_divided_into_several_requests(make_node, tmp_path):
     refused = own("apply", tmp_path / "shop", "--to", "dev/shop", expect=1).stderr
     assert "server.max_body" in refused and "--in-parts" in refused
     outcome = own.json("apply", tmp_path / "shop", "--to", "dev/shop", "--in-parts", "--prune", "--yes")
-    assert {each["key"] for each in outcome["published"]} == {f"dev/shop/default/{number}.txt" for number in range(5)}
+    assert {each["address"] for each in outcome["published"]} == {f"dev/shop/default/{number}.txt" for number in range(5)}
     assert outcome["deleted"] == ["dev/shop/default/old.txt"]
     assert len({each["revision"] for each in outcome["published"]}) > 1
 
@@ -346,7 +346,7 @@ def test_deletes_configs_missing_from_the_folder_on_request(cli, app, tmp_path):
     assert "would be deleted" in cli("apply", tmp_path, "--to", where, "--prune", "--dry-run").stderr
     assert cli("get", f"{where}/a.txt").stdout == "x\n"
     cli("apply", tmp_path, "--to", where, "--prune", "--yes")
-    assert [item["key"].removeprefix(f"dev/{app}/") for item in cli.json("list", f"dev/{app}")] == [
+    assert [item["address"].removeprefix(f"dev/{app}/") for item in cli.json("list", f"dev/{app}")] == [
         "default/a.txt",
         "other/c.txt",
     ]

@@ -124,7 +124,7 @@ def test_environment_can_reject_warnings(admin, cli, app, strict, tmp_path):
     assert (
         has_reason(refused, "content_refused", line=1, column=7) and "strict refuses this: yaml-leading-zero" in refused
     )
-    [problem] = admin.post("/v1/check", {"key": key, "content": "mode: 0755\n"}, expect=200).json()["problems"]
+    [problem] = admin.post("/v1/check", {"address": key, "content": "mode: 0755\n"}, expect=200).json()["problems"]
     assert problem["severity"] == "error"
     saved = admin.put(f"/v1/drafts/{key}", b"mode: 0755\n", expect=200).json()
     assert not saved["valid"], "a draft may be unfinished"

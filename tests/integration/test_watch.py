@@ -195,7 +195,7 @@ def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, 
             assert revisions == sorted(revisions) and revisions[0] > revision
             revision = answer["revision"]
             ended |= {
-                change["key"]: change["revision"] for change in answer["changes"] if change["size"] == len("last")
+                change["address"]: change["revision"] for change in answer["changes"] if change["size"] == len("last")
             }
         return ended
 
@@ -225,10 +225,11 @@ def test_every_watcher_gets_the_latest_release_under_concurrent_publishes(node, 
 def test_watch_of_several_configs_returns_newer_ones_oldest_first(admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(4)]
     published = [admin.publish(key, b"x") for key in keys]
-    answer = watch(admin, [{"key": key, "revision": 0} for key in reversed(keys)]).json()
-    assert [c["key"] for c in answer["changes"]] == keys
+    answer = watch(admin, [{"address": key, "revision": 0} for key in reversed(keys)]).json()
+    assert [c["address"] for c in answer["changes"]] == keys
     assert [c["revision"] for c in answer["changes"]] == [p["revision"] for p in published]
     assert answer["changes"][0] == {
+        "address": keys[0],
         "key": keys[0],
         "revision": published[0]["revision"],
         "version": 1,
@@ -248,18 +249,18 @@ def test_each_item_has_its_own_revision(admin, app):
     answer = watch(
         admin,
         [
-            {"key": keys[0], "revision": revisions[0]},
-            {"key": keys[1], "revision": revisions[1] - 1},
-            {"key": keys[2], "revision": revisions[2]},
+            {"address": keys[0], "revision": revisions[0]},
+            {"address": keys[1], "revision": revisions[1] - 1},
+            {"address": keys[2], "revision": revisions[2]},
         ],
     ).json()
-    assert [c["key"] for c in answer["changes"]] == [keys[1]]
+    assert [c["address"] for c in answer["changes"]] == [keys[1]]
 
 
 def test_watch_waits_for_the_first_change_of_any_item(node, admin, app):
     keys = [f"dev/{app}/default/{n}" for n in range(3)]
     at = [admin.publish(key, b"x")["revision"] for key in keys][-1]
-    waiting = InBackground(lambda: watch(Client(node, admin.token), [{"key": k, "revision": at} for k in keys], "60s"))
+    waiting = InBackground(lambda: watch(Client(node, admin.token), [{"address": k, "revision": at} for k in keys], "60s"))
     wait_for_watchers(node, 1)
     changed = admin.publish(keys[1], b"y")
     assert [c["revision"] for c in waiting.result().json()["changes"]] == [changed["revision"]]
@@ -272,41 +273,41 @@ def test_prefix_includes_later_configs(node, admin, app):
     admin.publish(f"dev/{app}-other/default/new", b"x")
     new = f"dev/{app}/beijing/new.yaml"
     admin.publish(new, b"a: 1\n")
-    assert [c["key"] for c in waiting.result().json()["changes"]] == [new]
+    assert [c["address"] for c in waiting.result().json()["changes"]] == [new]
 
 
 def test_change_that_matches_two_items_is_returned_once(admin, app):
     key = f"dev/{app}/default/a"
     admin.publish(key, b"x")
     items = [
-        {"key": key, "revision": 0},
+        {"address": key, "revision": 0},
         {"prefix": f"dev/{app}/", "revision": 0},
         {"prefix": f"dev/{app}/def", "revision": 0},
     ]
-    assert [c["key"] for c in watch(admin, items).json()["changes"]] == [key]
+    assert [c["address"] for c in watch(admin, items).json()["changes"]] == [key]
 
 
 def test_deletion_is_a_change(admin, key):
     admin.publish(key, b"a: 1\n")
     deleted = admin.delete(config(key), expect=200).json()
-    (change,) = watch(admin, [{"key": key, "revision": deleted["revision"] - 1}]).json()["changes"]
+    (change,) = watch(admin, [{"address": key, "revision": deleted["revision"] - 1}]).json()["changes"]
     assert (change["deleted"], change["revision"]) == (True, deleted["revision"])
 
 
 def test_timeout_returns_an_empty_list_with_the_next_revision(admin, app, key):
     at = admin.publish(key, b"a: 1\n")["revision"]
     other = admin.publish(f"dev/{app}/default/other", b"x")["revision"]
-    answer = watch(admin, [{"key": key, "revision": at}], "50ms").json()
+    answer = watch(admin, [{"address": key, "revision": at}], "50ms").json()
     assert answer["changes"] == [] and answer["revision"] >= other
 
 
 def test_accepts_up_to_ten_thousand_items(node, admin, app):
-    items = [{"key": f"dev/{app}/default/{n}", "revision": 0} for n in range(10_000)]
+    items = [{"address": f"dev/{app}/default/{n}", "revision": 0} for n in range(10_000)]
     waiting = InBackground(lambda: watch(Client(node, admin.token), items, "60s"))
     wait_for_watchers(node, 1)
-    admin.publish(items[7777]["key"], b"x")
-    assert [c["key"] for c in waiting.result().json()["changes"]] == [items[7777]["key"]]
-    watch(admin, items + [{"key": "dev/a/b/c", "revision": 0}], expect=400)
+    admin.publish(items[7777]["address"], b"x")
+    assert [c["address"] for c in waiting.result().json()["changes"]] == [items[7777]["address"]]
+    watch(admin, items + [{"address": "dev/a/b/c", "revision": 0}], expect=400)
 
 
 @pytest.mark.parametrize(
@@ -315,13 +316,13 @@ def test_accepts_up_to_ten_thousand_items(node, admin, app):
         b"{}",
         b'{"items": []}',
         b'{"items": [{}]}',
-        b'{"items": [{"key": "dev/a/b/c"}], "wait": "6m"}',
-        b'{"items": [{"key": "dev/a/b/c", "prefix": "dev/"}]}',
-        b'{"items": [{"key": "no-key", "revision": 0}]}',
-        b'{"items": [{"key": "dev/a/b/c", "revision": "1"}]}',
-        b'{"items": [{"key": "dev/a/b/c", "revision": -1}]}',
+        b'{"items": [{"address": "dev/a/b/c"}], "wait": "6m"}',
+        b'{"items": [{"address": "dev/a/b/c", "prefix": "dev/"}]}',
+        b'{"items": [{"address": "no-key", "revision": 0}]}',
+        b'{"items": [{"address": "dev/a/b/c", "revision": "1"}]}',
+        b'{"items": [{"address": "dev/a/b/c", "revision": -1}]}',
         b'{"items": "all"}',
-        b'{"items": [{"key": "dev/a/b/c", "revison": 1}]}',
+        b'{"items": [{"address": "dev/a/b/c", "revison": 1}]}',
     ],
 )
 def test_rejects_invalid_watches(admin, body):
@@ -348,6 +349,7 @@ def test_stream_sends_each_change(admin, key):
             published = admin.publish(key, f"a: {number}\n")
             event = events.next()
             assert event["data"] == {
+                "address": key,
                 "key": key,
                 "revision": published["revision"],
                 "version": number,
@@ -385,7 +387,7 @@ def test_stream_of_many_configs_sends_the_latest_releases_in_order(admin, app):
         while not seen or seen[-1] < revisions[-1]:
             event = events.next()
             seen.append(int(event["id"]))
-            assert event["data"]["key"].startswith(f"dev/{app}/")
+            assert event["data"]["address"].startswith(f"dev/{app}/")
         assert seen == sorted(set(seen)) and set(seen) <= set(revisions)
         assert set(revisions[-3:]) <= set(seen)  # replaced releases can be skipped
 
@@ -403,13 +405,13 @@ def test_client_far_behind_gets_everything_once_and_in_order(admin, app):
     everything = [f"dev/{app}/default/{name}" for name in names]
     with admin.events("/v1/watch", {"items": [{"prefix": f"dev/{app}/", "revision": 0}]}, method="POST") as events:
         told = [events.next()["data"] for _ in names]
-        assert [one["key"] for one in told] == everything
+        assert [one["address"] for one in told] == everything
         assert (told[0]["revision"], told[-1]["revision"]) == (first["revision"], last["revision"])
     at, pages = 0, []
     while page := watch(admin, [{"prefix": f"dev/{app}/", "revision": at}]).json():
         if not page["changes"]:
             break
-        at, pages = page["revision"], pages + [[change["key"] for change in page["changes"]]]
+        at, pages = page["revision"], pages + [[change["address"] for change in page["changes"]]]
     assert sum(pages, []) == everything and len(pages) > 1
 
 
@@ -427,10 +429,10 @@ def test_watch_needs_read_permission(admin, anyone, make_user, key, app):
     admin.publish(key, b"a: 1\n")
     stranger = make_user("viewer", application=f"{app}-other")
     stranger.get(config(key), query={"after": 0, "wait": "60s"}, expect=403)
-    watch(stranger, [{"key": key, "revision": 0}], "60s", expect=403)
+    watch(stranger, [{"address": key, "revision": 0}], "60s", expect=403)
     with stranger.events(config(key)) as events:
         assert events.status == 403
-    watch(anyone, [{"key": key, "revision": 0}], expect=401)
+    watch(anyone, [{"address": key, "revision": 0}], expect=401)
     anyone.get(config(key), query={"after": 0, "wait": "60s"}, expect=401)
 
 
@@ -440,7 +442,7 @@ def test_prefix_returns_only_readable_configs(admin, make_user, app):
     admin.publish(other, b"x")
     admin.publish(mine, b"x")
     for prefix in ("", "dev/", f"dev/{app}", f"dev/{app}/"):
-        assert [c["key"] for c in watch(viewer, [{"prefix": prefix, "revision": 0}]).json()["changes"]] == [mine]
+        assert [c["address"] for c in watch(viewer, [{"prefix": prefix, "revision": 0}]).json()["changes"]] == [mine]
     watch(viewer, [{"prefix": f"dev/{app}-other/", "revision": 0}], expect=403)
 
 
@@ -451,7 +453,7 @@ def test_client_that_loses_its_permission_gets_no_content(node, admin, make_user
     viewer = make_user("viewer", application=app)
     waiting = InBackground(lambda: Client(node, viewer.token).get(config(key), query={"after": at, "wait": "60s"}))
     watching = InBackground(
-        lambda: watch(Client(node, viewer.token), [{"key": key, "revision": at}], "60s", expect=(401, 403))
+        lambda: watch(Client(node, viewer.token), [{"address": key, "revision": at}], "60s", expect=(401, 403))
     )
     wait_for_watchers(node, 2)
     if end == "grant":

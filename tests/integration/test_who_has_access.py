@@ -26,9 +26,9 @@ def auditor(make_user):
 def test_auditor_sees_a_change_request_without_its_contents(node, admin, auditor, key, app, tmp_path):
     admin.publish(key, b"pool: old-value\n")
     request = open_request(admin, key, "pool: new-value\n")
-    review(admin, request, "comment", text="why new-value?", key=key, line=1)
+    review(admin, request, "comment", text="why new-value?", address=key, line=1)
     shown = read(auditor, request)
-    assert (shown["title"], [each["key"] for each in shown["configs"]]) == (request["title"], [key])
+    assert (shown["title"], [each["address"] for each in shown["configs"]]) == (request["title"], [key])
     assert "-value" not in str(shown) + str(auditor.items("/v1/change-requests"))
     comments = {"target": f"dev/{app}", "action": "change_request.comment"}
     assert "-value" in str(admin.items("/v1/audit", **comments))

@@ -121,7 +121,7 @@ def test_deletion_names_and_ends_gray_releases(admin, app, key):
     admin.publish(key, b"a: 1\n")
     admin.put("/v1/gray/" + key, {"content": "a: 2\n", "percent": 100}, query={"gray": "canary"}, expect=201)
     assert ("gray_release", "canary") in [(one["kind"], one["name"]) for one in delete(admin, app)["dependents"]]
-    assert admin.items("/v1/gray", key=key) == []
+    assert admin.items("/v1/gray", address=key) == []
     admin.get(config(key), headers={"X-Config-Instance": "pod-1"}, expect=404)
 
 
@@ -171,5 +171,5 @@ def test_rule_of_one_environment_refuses_the_whole_deletion_except_in_an_emergen
 
 def test_open_change_request_prevents_the_deletion(admin, app, key):
     admin.publish(key, b"a: 1\n")
-    admin.post("/v1/change-requests", {"title": "t", "configs": [{"key": key, "content": "a: 2\n"}]}, expect=201)
+    admin.post("/v1/change-requests", {"title": "t", "configs": [{"address": key, "content": "a: 2\n"}]}, expect=201)
     assert has_reason(delete(admin, app, expect=412), "application_has_change_request")

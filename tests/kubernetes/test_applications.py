@@ -161,7 +161,7 @@ def test_only_the_first_new_pod_gets_a_bad_content_and_old_pods_keep_theirs(name
         }
 
     def states():
-        items = release.admin.get("/v1/instances", query={"key": f"{SHOP}/shop.properties"}, expect=200).json()["items"]
+        items = release.admin.get("/v1/instances", query={"address": f"{SHOP}/shop.properties"}, expect=200).json()["items"]
         return [each["state"] for each in items if each["instance"] == agent]
 
     def events(reason):

@@ -189,11 +189,11 @@ func (c *client) list() {
 	json.Unmarshal(a.body, &with)
 	found := map[string]int64{}
 	for _, item := range with.Items {
-		found[item.Key] = item.Revision
+		found[item.Address] = item.Revision
 		if item.Revision > least {
 			least = item.Revision
 		}
-		c.history.addObservation(observation{key: item.Key, revision: item.Revision, value: "sha256:" + item.Sha256, by: "strong list"})
+		c.history.addObservation(observation{key: item.Address, revision: item.Revision, value: "sha256:" + item.Sha256, by: "strong list"})
 	}
 	for _, key := range c.keys {
 		what := "strong list"
@@ -206,7 +206,7 @@ func (c *client) list() {
 
 // change is a config in a list, a response of a watch, or an event.
 type change struct {
-	Key      string
+	Address  string
 	Revision int64
 	Sha256   string
 	Deleted  bool

@@ -32,11 +32,11 @@ func (w *watcher) received(n *node, c change) {
 	w.events.Add(1)
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if c.Revision <= w.last[c.Key] {
-		w.history.violated("%s: node %d sends revision %d of %s after revision %d", w.name, n.id, c.Revision, c.Key, w.last[c.Key])
+	if c.Revision <= w.last[c.Address] {
+		w.history.violated("%s: node %d sends revision %d of %s after revision %d", w.name, n.id, c.Revision, c.Address, w.last[c.Address])
 	}
-	w.last[c.Key] = c.Revision
-	seen := observation{key: c.Key, revision: c.Revision, deleted: c.Deleted, by: w.name}
+	w.last[c.Address] = c.Revision
+	seen := observation{key: c.Address, revision: c.Revision, deleted: c.Deleted, by: w.name}
 	if !c.Deleted {
 		seen.value = c.Sha256
 		if len(seen.value) == 64 {
@@ -84,10 +84,10 @@ func (w *watcher) pollOne(n *node) bool {
 			w.at = revision
 		}
 	case a.status == 200:
-		w.received(n, change{Key: key, Revision: revision, Sha256: string(a.body)})
+		w.received(n, change{Address: key, Revision: revision, Sha256: string(a.body)})
 		w.at = revision
 	case a.status == 404 && revision > 0:
-		w.received(n, change{Key: key, Revision: revision, Deleted: true})
+		w.received(n, change{Address: key, Revision: revision, Deleted: true})
 		w.at = revision
 	default:
 		return false
@@ -116,7 +116,7 @@ func (w *watcher) pollAll(n *node) bool {
 		if one.Revision <= before {
 			w.history.violated("%s: node %d sends revision %d after %d in one response", w.name, n.id, one.Revision, before)
 		}
-		before, found[one.Key] = one.Revision, one.Revision
+		before, found[one.Address] = one.Revision, one.Revision
 		w.received(n, one)
 	}
 	for _, key := range w.keys {

@@ -112,7 +112,7 @@ def test_keeps_how_a_release_was_published(place, tmp_path):
     postgres, node, admin = place(**FORGETFUL)
     admin.put("/v1/users/lilei", {"password": "a good password"}, expect=201)
     admin.post("/v1/users/lilei/grants", {"role": "developer"}, expect=200)
-    proposed = {"title": "mode", "configs": [{"key": KEY, "content": "mode: 0644\n"}]}
+    proposed = {"title": "mode", "configs": [{"address": KEY, "content": "mode: 0644\n"}]}
     number = log_in(node, "lilei", "a good password").post("/v1/change-requests", proposed, expect=201).json()["number"]
     admin.put("/v1/environments/dev", {"approvals": 1}, expect=200)
     admin.post(f"/v1/change-requests/{number}/publish", {}, headers={"X-Config-Emergency": "shop is down"}, expect=200)
@@ -534,7 +534,7 @@ def test_postgres_ends_queries_that_the_node_has_given_up(place):
 def test_the_archived_records_of_an_application_include_its_change_requests(place):
     _, _, admin = place()
     for names in (["mail", "shop"], ["mail", "shop2"]):
-        configs = [{"key": f"dev/{name}/default/a.yaml", "content": "a: 1\n"} for name in names]
+        configs = [{"address": f"dev/{name}/default/a.yaml", "content": "a: 1\n"} for name in names]
         admin.post("/v1/change-requests", {"title": "shop", "configs": configs}, expect=201)
     archived(admin)
     assert [record["target"] for record in admin.items("/v1/audit", target="dev/shop")] == ["dev/1"]

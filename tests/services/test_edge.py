@@ -138,7 +138,7 @@ def test_sends_a_message_for_each_change_in_order_with_its_revision(admin, copy)
     for i in range(50):
         answer = admin.publish(KEY if i % 2 else "dev/shop/default/other.yaml", f"a: {i}\n")
         expected.append(
-            {"key": answer["key"], "revision": answer["revision"], "version": answer["version"], "deleted": False}
+            {"key": answer["address"], "revision": answer["revision"], "version": answer["version"], "deleted": False}
         )
     gone = admin.delete(config(KEY), expect=200).json()
     expected.append({"key": KEY, "revision": gone["revision"], "version": 25, "deleted": True})
@@ -396,7 +396,7 @@ def example(language, server):
 
 
 def test_python_example_of_the_documentation_reads_and_subscribes(admin, copy, server):
-    copy.wait_for(admin.publish(KEY, "a: 1\n")["key"], "a: 1\n")
+    copy.wait_for(admin.publish(KEY, "a: 1\n")["address"], "a: 1\n")
     program = subprocess.Popen(
         [*DIES_WITH_THE_TEST, "/usr/bin/python3", "-c", example("python", server)], stdout=subprocess.PIPE, text=True
     )
@@ -411,7 +411,7 @@ def test_python_example_of_the_documentation_reads_and_subscribes(admin, copy, s
 
 
 def test_shell_example_of_the_documentation_reads(admin, copy, server):
-    copy.wait_for(admin.publish(KEY, "a: 1\n")["key"], "a: 1\n")
+    copy.wait_for(admin.publish(KEY, "a: 1\n")["address"], "a: 1\n")
     reading = "".join(line for line in example("sh", server).splitlines(True) if "SUBSCRIBE" not in line)
     reading = reading.replace("redis-cli", f"redis-cli -p {server.port}")
     done = subprocess.run(["sh", "-ec", reading], capture_output=True, text=True, check=True, timeout=60)
@@ -419,7 +419,7 @@ def test_shell_example_of_the_documentation_reads(admin, copy, server):
 
 
 def test_reader_account_of_the_documentation_can_only_read_and_subscribe(admin, copy, server, redis):
-    copy.wait_for(admin.publish(KEY, "a: 1\n")["key"], "a: 1\n")
+    copy.wait_for(admin.publish(KEY, "a: 1\n")["address"], "a: 1\n")
     redis.execute_command(re.search(r"`(ACL SETUSER .*?)`", PAGE).group(1))
     reader = server.client(username="reader", password="PASSWORD")
     both = reader.pipeline().get(f"{PREFIX}content:{KEY}").hgetall(f"{PREFIX}meta:{KEY}").execute()

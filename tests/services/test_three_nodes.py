@@ -48,7 +48,7 @@ read_it() { curl -fsS -H "Authorization: Bearer $KEY" $front/v1/configs/dev/shop
 # The nodes see the address of the client, which also selects the instances of gray releases.
 curl -fsS --interface 127.0.0.7 -o read -H "Authorization: Bearer $KEY" $front/v1/configs/dev/shop/default/application.yaml
 curl -fsS -H "Authorization: Bearer $TOKEN" $front/v1/instances > instances
-grep -o '"address":"127.0.0.7"' instances
+grep -o '"ip":"127.0.0.7"' instances
 
 keep writes write > writes 2>&1 & writes=$!
 keep reads read_it > reads 2>&1 & reads=$!

@@ -81,4 +81,4 @@ def test_all_nodes_are_upgraded_one_by_one_and_go_back_by_the_backup(cluster, sh
     with stage("second-attempt"):
         cluster.upgrade(1)
     found = cluster.group.client(1).items("/v1/configs", q="value=second-attempt", **{"in": "content"})
-    assert [each["key"] for each in found] == [KEY]
+    assert [each["address"] for each in found] == [KEY]

@@ -13,7 +13,7 @@ export type Proposed = Schemas["ProposedConfigWithContent"];
 export type ReviewEvent = Schemas["ReviewEvent"];
 export type NewItem = Schemas["NewChangeRequest"]["configs"][number];
 
-const keysOf = ({ configs }: ChangeRequest) => configs.map(({ key }) => key);
+const keysOf = ({ configs }: ChangeRequest) => configs.map(({ address }) => address);
 
 export const openRequestsQuery = {
   queryKey: ["change-requests"],
@@ -55,16 +55,16 @@ export const isClosed = ({ status }: ChangeRequest) => status === "published" ||
 export const approvalsGiven = ({ approvals, approvals_needed: needed, approvals_missing: missing }: ChangeRequest) =>
   missing ? needed - missing : approvals.length;
 
-export const applicationsOf = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ key }) => parseKey(key).app))];
+export const applicationsOf = ({ configs }: ChangeRequest) => [...new Set(configs.map(({ address }) => parseKey(address).app))];
 
-export const configsOf = ({ configs }: ChangeRequest) => configs.map(({ key }) => inApplication(parseKey(key)));
+export const configsOf = ({ configs }: ChangeRequest) => configs.map(({ address }) => inApplication(parseKey(address)));
 
 export const changes = ({ configs }: ChangeRequest, key: ConfigKey) =>
-  configs.some((config) => config.key === formatKey(key));
+  configs.some((config) => config.address === formatKey(key));
 
 // Whether this draft is the content of the request: to users, the two are one thing.
 export const hasDraft = ({ configs }: ChangeRequest, draft: Schemas["Draft"]) =>
-  configs.some((config) => config.key === draft.key && config.draft_revision === draft.revision);
+  configs.some((config) => config.address === draft.address && config.draft_revision === draft.revision);
 
 export const openRequest = (title: string, description: string, configs: NewItem[]) =>
   ask(api.POST("/v1/change-requests", { body: { title, description, configs } }));
@@ -102,7 +102,7 @@ export const unscheduleRequest = ({ number }: ChangeRequest) =>
 // An auditor sees a request, but takes no part in it.
 export function useMayComment(request: ChangeRequest) {
   const may = useMay();
-  return !isClosed(request) && request.configs.some(({ key }) => may("read_draft", placeOfConfig(parseKey(key))));
+  return !isClosed(request) && request.configs.some(({ address }) => may("read_draft", placeOfConfig(parseKey(address))));
 }
 
 export type RequestRights = ReturnType<ReturnType<typeof useRequestRights>>;
@@ -113,7 +113,7 @@ export function useRequestRights(user: string) {
   return (request: ChangeRequest) => {
     type Config = ChangeRequest["configs"][number];
     const mayFor = (permission: Schemas["Permission"], config: Config) =>
-      may(permission, placeOfConfig(parseKey(config.key)));
+      may(permission, placeOfConfig(parseKey(config.address)));
     const everywhere = (permission: (config: Config) => Schemas["Permission"]) =>
       !request.other_configs && request.configs.every((config) => mayFor(permission(config), config));
     const mayPublish = everywhere((config) => (config.delete ? "remove" : "publish"));

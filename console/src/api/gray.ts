@@ -25,7 +25,7 @@ export const allGrayQuery = {
   queryKey: ["gray"],
   queryFn: async () => (await ask(api.GET("/v1/gray"))).items,
   refetchInterval,
-  meta: dependsOnListed<Gray[]>("gray", (all) => all.map(({ key }) => key)),
+  meta: dependsOnListed<Gray[]>("gray", (all) => all.map(({ address }) => address)),
 };
 
 // Gray releases that change together, as the one with most instances. They select the same instances, which can read several of the configs.
@@ -37,10 +37,10 @@ export interface GrayGroup extends Gray {
 export function groupsOf(grays: readonly Gray[]): GrayGroup[] {
   const groups = new Map<string, GrayGroup>();
   for (const gray of grays) {
-    const id = `${gray.group ?? gray.key} ${gray.name}`;
+    const id = `${gray.group ?? gray.address} ${gray.name}`;
     const group = groups.get(id);
     const shown = group && group.instances >= gray.instances ? group : gray;
-    groups.set(id, { ...shown, keys: [...(group?.keys ?? []), gray.key] });
+    groups.set(id, { ...shown, keys: [...(group?.keys ?? []), gray.address] });
   }
   return [...groups.values()].sort((a, b) => b.started.localeCompare(a.started));
 }
@@ -48,13 +48,13 @@ export function groupsOf(grays: readonly Gray[]): GrayGroup[] {
 // In the order in which their rules are tried.
 export const grayQuery = (key: ConfigKey) => ({
   queryKey: ["gray", formatKey(key)],
-  queryFn: async () => (await ask(api.GET("/v1/gray", { params: { query: { key: formatKey(key) } } }))).items,
+  queryFn: async () => (await ask(api.GET("/v1/gray", { params: { query: { address: formatKey(key) } } }))).items,
   refetchInterval,
   meta: dependsOn(["config"], key),
 });
 
 // Its text; what is encrypted in it stays so.
-export const grayTextQuery = ({ key, name, revision }: Pick<Gray, "key" | "name" | "revision">) => ({
+export const grayTextQuery = ({ address: key, name, revision }: Pick<Gray, "address" | "name" | "revision">) => ({
   queryKey: ["gray", key, name, revision],
   queryFn: () =>
     ask(
@@ -86,7 +86,7 @@ export const putGray = (
     }),
   );
 
-const named = (gray: Gray) => ({ path: parseKey(gray.key), query: { gray: gray.name } });
+const named = (gray: Gray) => ({ path: parseKey(gray.address), query: { gray: gray.name } });
 const of = (gray: Gray) => ({ ...named(gray), header: still(gray) });
 
 // It becomes the next version, for all instances.
@@ -101,7 +101,7 @@ export async function abandonGray(gray: Gray) {
     return await ask(api.DELETE(path, { params: isRollout(gray) ? named(gray) : of(gray) }));
   } catch (error) {
     if (!isConflict(error) || !gray.sha256) throw error; // the hash of a secret may be hidden
-    const now = (await grayQuery(parseKey(gray.key)).queryFn()).find(({ name }) => name === gray.name);
+    const now = (await grayQuery(parseKey(gray.address)).queryFn()).find(({ name }) => name === gray.name);
     if (now?.started !== gray.started || now.sha256 !== gray.sha256) throw error;
     return ask(api.DELETE(path, { params: of(now) }));
   }

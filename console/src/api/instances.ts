@@ -39,7 +39,7 @@ export interface Readers {
 
 const mostPages = 10;
 
-async function list(where: { key: string } | { prefix: string }): Promise<Instances> {
+async function list(where: { address: string } | { prefix: string }): Promise<Instances> {
   const pages: Schemas["InstancePage"][] = [];
   let cursor: string | undefined;
   do {
@@ -65,7 +65,7 @@ const join = (parts: Instances[]): Instances => ({
 });
 
 async function find({ config, application, environment }: Readers, client: QueryClient): Promise<Instances> {
-  if (config) return list({ key: formatKey(config) });
+  if (config) return list({ address: formatKey(config) });
   if (!application) return list({ prefix: environment ? `${environment}/` : "" });
   const environments = environment
     ? [environment]
@@ -73,7 +73,7 @@ async function find({ config, application, environment }: Readers, client: Query
   return join(await Promise.all(environments.map((name) => list({ prefix: `${name}/${application}/` }))));
 }
 
-export const nameOf = ({ instance, address }: Instance) => instance || address;
+export const nameOf = ({ instance, ip }: Instance) => instance || ip;
 export const isHarmed = ({ state }: Instance) => state === "refused" || state === "lost";
 
 // The gray release that it has got last, also if it has refused that; "": the published content.
@@ -83,9 +83,9 @@ const rank = ({ state, behind }: Instance) => (state === "refused" ? 0 : state =
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 // One program reads several configs.
-const programOf = ({ address, protocol, client, instance, application }: Instance) =>
-  [address, protocol, client, instance, application].join("\n");
-export const idOf = (instance: Instance) => `${instance.key}\n${programOf(instance)}`;
+const programOf = ({ ip, protocol, client, instance, application }: Instance) =>
+  [ip, protocol, client, instance, application].join("\n");
+export const idOf = (instance: Instance) => `${instance.address}\n${programOf(instance)}`;
 
 // One for each program, with the config that needs attention most. Requires the order of useInstances().
 export const programsOf = (instances: readonly Instance[]) => [
@@ -103,7 +103,7 @@ export function useInstances(readers: Readers, { isQuick = false } = {}) {
     queryFn: async ({ client }) => {
       const found = await find(readers, client);
       found.items.sort(
-        (a, b) => rank(a) - rank(b) || collator.compare(a.key, b.key) || collator.compare(nameOf(a), nameOf(b)),
+        (a, b) => rank(a) - rank(b) || collator.compare(a.address, b.address) || collator.compare(nameOf(a), nameOf(b)),
       );
       return found;
     },
@@ -116,7 +116,7 @@ export function useInstanceCounts(config: ConfigKey, { isQuick = false } = {}) {
   const key = formatKey(config);
   return useQuery({
     queryKey: ["instances", "counts", key],
-    queryFn: () => ask(api.GET("/v1/instances/counts", { params: { query: { key } } })),
+    queryFn: () => ask(api.GET("/v1/instances/counts", { params: { query: { address: key } } })),
     refetchInterval: ({ state }) =>
       interval(state.data?.items.reduce((sum, { instances }) => sum + instances, 0) ?? 0, isQuick),
     meta: dependsOn(["config"], config),

@@ -18,7 +18,7 @@ export interface Hit {
 }
 
 function hitsOf(config: Schemas["Config"]): Hit[] {
-  const found = { to: parseKey(config.key), format: config.format, secret: config.secret };
+  const found = { to: parseKey(config.address), format: config.format, secret: config.secret };
   const lines = (config.matches ?? []).map(({ line, text, key }) => ({
     ...found,
     line,

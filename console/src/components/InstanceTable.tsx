@@ -88,9 +88,9 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
       id: "config",
       title: t("config"),
       wrap: true,
-      sort: ({ key }) => key,
+      sort: ({ address }) => address,
       cell: (one) => {
-        const { key } = one;
+        const { address: key } = one;
         const place = parseKey(key);
         return (
           <>
@@ -140,10 +140,10 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
       title: t("address"),
       width: 130,
       wide: true,
-      sort: (one) => one.address,
+      sort: (one) => one.ip,
       cell: (one) => (
-        <span className="mono" title={one.address}>
-          {one.address}
+        <span className="mono" title={one.ip}>
+          {one.ip}
         </span>
       ),
     };
@@ -165,7 +165,7 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
         sort: nameOf,
         cell: (one) => (
           <>
-            <span className="mono" title={[one.instance, one.address].filter(Boolean).join(" · ")}>
+            <span className="mono" title={[one.instance, one.ip].filter(Boolean).join(" · ")}>
               {nameOf(one)}
             </span>
             {one.access_key && (

@@ -25,7 +25,7 @@ const shownAtMost = 500;
 const linesOf = ({ published, deleted, as_text }: Imported, asText: string): Line[] =>
   [
     ...deleted.map((key): Line => ({ key, kind: "deleted", note: "" })),
-    ...published.map(({ key, version, unchanged, format }): Line => ({
+    ...published.map(({ address: key, version, unchanged, format }): Line => ({
       key,
       kind: unchanged ? "equal" : version === 1 ? "new" : "changed",
       note: as_text.includes(key) ? asText : format,
@@ -55,7 +55,7 @@ export function Preview({ result, files, application }: Props) {
     const { app, cluster, name } = parseKey(key);
     return files[application ? `${cluster}/${name}` : `${app}/${cluster}/${name}`];
   };
-  const passwords = result.published.flatMap(({ key, plain_secrets: found = [] }) =>
+  const passwords = result.published.flatMap(({ address: key, plain_secrets: found = [] }) =>
     found.map(({ line }) => `${nameOf(key)}:${line}`),
   );
   return (

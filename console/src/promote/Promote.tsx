@@ -100,7 +100,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
       const only = drafts.length === 1 ? drafts[0] : undefined;
       const show = () =>
         only
-          ? navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(only.key)) })
+          ? navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(only.address)) })
           : app
             ? navigate({ to: "/apps/$app", params: { app }, search: { only: "drafts" } })
             : navigate({ to: "/compare", search: { from: from ?? undefined, to: to ?? undefined } });
@@ -164,16 +164,16 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
           to &&
           shown.map((config) => (
             <PromotedConfig
-              key={config.key}
+              key={config.address}
               config={config}
               showsApplication={!app}
               from={from}
               to={to}
               choose={(key, isPromoted) =>
-                setChoices(choose(choices, keyOfConfig(config.key, patternOf(key)), isPromoted))
+                setChoices(choose(choices, keyOfConfig(config.address, patternOf(key)), isPromoted))
               }
               alwaysKeep={
-                patterns.mayChange(parseKey(config.key).app) ? (key) => alwaysKeep(config.key, key) : undefined
+                patterns.mayChange(parseKey(config.address).app) ? (key) => alwaysKeep(config.address, key) : undefined
               }
             />
           ))}
@@ -207,7 +207,7 @@ export default function Promote({ app, cluster, configs, from: givenFrom, to: gi
             />
           </>
         )}
-        {to && <StepsNotice environments={[to]} apps={changed.map(({ key }) => parseKey(key).app)} />}
+        {to && <StepsNotice environments={[to]} apps={changed.map(({ address }) => parseKey(address).app)} />}
         {error && <Failure error={error} />}
         <Group justify="end">
           <Button variant="default" onClick={review ? () => setReview(undefined) : close}>

@@ -44,7 +44,7 @@ interface Props {
 export function PromotedConfig({ config, showsApplication, from, to, choose, alwaysKeep }: Props) {
   const t = useTexts(texts);
   const { name: user } = useUser();
-  const { app, cluster, name } = parseKey(config.key);
+  const { app, cluster, name } = parseKey(config.address);
   const rows = [
     ...config.keys.map((row) => ({ ...row, isPromoted: true })),
     ...(config.kept_values ?? []).map((row) => ({ ...row, isPromoted: false })),

@@ -10,7 +10,7 @@
 
 namespace cc::cli {
 
-// The parameter ?key= for a complete key, or ?prefix= for a part of one, or for "".
+// The parameter ?address= for a complete key, or ?prefix= for a part of one, or for "".
 Result<contract::InstanceFilter> parse_instance_filter(const std::string& scope);
 
 // "8 running, 1 lost"; without the states that no instance has.

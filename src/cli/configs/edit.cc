@@ -156,7 +156,7 @@ Result<> run_edit(Session& session, const EditOptions& options) {
     }
     const std::string content = *std::move(edited);
     if (content == base.content) {
-      return session.print({{"key", options.address}, {"changed", false}},
+      return session.print({{"address", options.address}, {"changed", false}},
                            [] { return tr("nothing was changed\n"); });
     }
     auto outcome = finish_edit(session, options, address, base, content);

@@ -250,11 +250,11 @@ void add_explain_command(CLI::App& root, Session& session) {
       ->type_name("NAME");
   command->add_option("--labels", request.labels, "Instance labels; default: from its latest request")
       ->type_name("NAMES");
-  command->add_option("--address", request.ip, "Instance IP address; default: from its latest request")
+  command->add_option("--ip", request.ip, "Instance IP address; default: from its latest request")
       ->type_name("ADDRESS");
   command->add_flag("--reveal", request.reveal,
                     "Also show secret values; requires the reveal permission, and is audited");
-  for (const char* option_name : {"--instance", "--labels", "--address"})
+  for (const char* option_name : {"--instance", "--labels", "--ip"})
     command->get_option(option_name)->needs(name);
   command->add_option("--release", options->release_number, "Without KEY: this release instead of the published one")
       ->excludes(name)

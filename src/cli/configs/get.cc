@@ -33,7 +33,7 @@ struct GetOptions {
 Result<> print_value(Session& session, const GetOptions& options, const FlatKeyValues& keys) {
   const std::string& name = options.key;
   if (const auto found = std::ranges::find(keys, name, &FlatKeyValue::key); found != keys.end()) {
-    return session.print({{"key", options.address}, {"name", name}, {"value", found->value}},
+    return session.print({{"address", options.address}, {"name", name}, {"value", found->value}},
                          [&] { return escape_if_tty(found->value + "\n"); });
   }
   FlatKeyValues children;
@@ -49,7 +49,7 @@ Result<> print_value(Session& session, const GetOptions& options, const FlatKeyV
     return fail(Code::not_found,
                 tr("{} has no key \"{}\"", options.address, name) + format_suggestion(suggest_name(name, names)));
   }
-  return session.print({{"key", options.address}, {"name", name}, {"values", values}},
+  return session.print({{"address", options.address}, {"name", name}, {"values", values}},
                        [&] { return escape_if_tty(format_properties(children)); });
 }
 
@@ -107,7 +107,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadConfig, request), options.read_consistency)));
   const bool human_readable = session.output_format == OutputFormat::table;
   if (response.status == 304) {
-    if (!human_readable) return session.print({{"key", options.address}, {"changed", false}}, {});
+    if (!human_readable) return session.print({{"address", options.address}, {"changed", false}}, {});
     fmt::print(stderr, "{}", tr("{} has not changed since revision {}\n", options.address, *options.if_none_match));
     return {};
   }
@@ -129,7 +129,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
   const auto number = [&](std::string_view name) {
     return boost::json::value(std::strtoull(std::string(response.header(name)).c_str(), nullptr, 10));
   };
-  boost::json::object output = {{"key", options.address},
+  boost::json::object output = {{"address", options.address},
                                 {"version", number("X-Config-Version")},
                                 {"revision", number("X-Config-Revision")},
                                 {"format", response.header("X-Config-Format")},

@@ -94,7 +94,7 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
       session.call(api_client::with_consistency(api_client::make_request(contract::kReadDraft, {address}), options.read_consistency)));
   if (is_masked(response) && session.output_format == OutputFormat::table) return fail(reveal_required_error(options.address));
   if (is_masked(response)) session.add_notice(reveal_required_error(options.address).message);
-  return session.print({{"key", options.address},
+  return session.print({{"address", options.address},
                         {"format", response.header("X-Config-Format")},
                         {"base_version", response.header("X-Config-Base-Version")},
                         {"etag", response.header("ETag")},

@@ -121,7 +121,7 @@ RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
   using T = ProposedConfigSummary;
   return make_record(
       tag, {.name = "ProposedConfig", .description = "The proposed change of a config"},
-      member<&T::address>("key", "environment/application/cluster/name"),
+      member<&T::address>("address", "environment/application/cluster/name"),
       member<&T::base_release>("base_version", "The published release when the content was written; 0: none"),
       member<&T::author>("author", "The author of the content"), source_member<&T::source>(),
       member<&T::remove>("delete", "true: the config is deleted").omit_empty(), member<&T::format>("format"),
@@ -169,7 +169,7 @@ RecordDescriptor describe(TypeTag<ChangeRequest>) {
 
 RecordDescriptor describe(TypeTag<ChangeRequestResponse> tag) {
   static const std::string kExample = change_request_example(R"("configs": [
-    {"key": "prod/order-service/default/application.yaml", "base_version": 3, "author": "li", "format": "yaml"}])");
+    {"address": "prod/order-service/default/application.yaml", "base_version": 3, "author": "li", "format": "yaml"}])");
   return make_record(tag,
                 {.name = "ChangeRequest",
                  .description = "Configs that are reviewed and published together, without contents",
@@ -210,7 +210,7 @@ RecordDescriptor describe(TypeTag<ReviewEvent> tag) {
               R"({"enum": ["open", "update", "reviewers", "comment", "approve", "send_back", "schedule", "unschedule",
                                          "gray", "gray_hold", "gray_abandon", "fail", "publish", "withdraw"]})"),
       member<&T::revision>("revision", "The revision of the contents at that time"), member<&T::text>("text").omit_empty(),
-      member<&T::address>("key", "The config to which a comment refers").omit_empty(),
+      member<&T::address>("address", "The config to which a comment refers").omit_empty(),
       member<&T::line>("line", "The line of its new content at that time").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::id>("id", "Unique in the change request").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::thread>("thread", "For a reply: the id of the first comment").omit_empty().schema(kPositiveIntegerSchema),
@@ -228,7 +228,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestWithContent> tag) {
   using T = ChangeRequestWithContent;
   static const RecordDescriptor kRequest = describe_change_request(ignored_member<&ChangeRequest::configs>());
   static const std::string kExample = change_request_example(R"("configs": [
-    {"key": "prod/order-service/default/application.yaml", "base_version": 3, "author": "li", "format": "yaml",
+    {"address": "prod/order-service/default/application.yaml", "base_version": 3, "author": "li", "format": "yaml",
      "published_version": 3, "outdated": false, "content": "pool: 20\n", "published_content": "pool: 5\n",
      "published_format": "yaml", "published_secret": false, "diff": "@@ -1 +1 @@\n-pool: 5\n+pool: 20\n"}],
     "events": [{"time": "2026-01-02T03:04:05.678Z", "user": "li", "what": "open", "revision": 57},
@@ -253,7 +253,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
       tag,
       {.name = "ChangeRequestItem",
        .description = "A config of a change request: one of `content`, `draft_revision`, `delete` and `keep`"},
-      member<&T::address>("key", "environment/application/cluster/name"),
+      member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
       member<&T::content>("content", "The content to publish"),
       member<&T::draft_revision>("draft_revision",
                         "Use the content of the draft, if it still has this revision. The draft is kept until the "
@@ -271,8 +271,8 @@ RecordDescriptor describe(TypeTag<ChangeRequestItem> tag) {
 RecordDescriptor describe(TypeTag<NewChangeRequest> tag) {
   using T = NewChangeRequest;
   return make_record(tag, {.name = "NewChangeRequest", .example = R"({"title": "Raise pool size", "configs": [
-                   {"key": "prod/order-service/default/application.yaml", "draft_revision": 44},
-                   {"key": "prod/order-service/default/old.yaml", "delete": true}]})"},
+                   {"address": "prod/order-service/default/application.yaml", "draft_revision": 44},
+                   {"address": "prod/order-service/default/old.yaml", "delete": true}]})"},
                 member<&T::title>("title").schema(kTitleLimits), member<&T::description>("description").defaulted(),
                 member<&T::configs>("configs", "All configs of the same environment").schema(kItemLimits),
                 member<&T::reviewers>("reviewers", "The users to ask for a review. They must be able to approve")
@@ -312,7 +312,7 @@ RecordDescriptor describe(TypeTag<ChangeRequestUpdate> tag) {
       tag,
       {.name = "ChangeRequestChange",
        .description = "Absent members stay unchanged. New contents remove the approvals.",
-       .example = R"({"configs": [{"key": "prod/order-service/default/application.yaml", "draft_revision": 44}]})"},
+       .example = R"({"configs": [{"address": "prod/order-service/default/application.yaml", "draft_revision": 44}]})"},
       flattened_member<&ChangeRequestUpdate::request>(), flattened_member<&ChangeRequestUpdate::edit>());
 }
 
@@ -342,7 +342,7 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
   using T = ReviewRequest;
   return with_validator<T, validate_review>(make_record(
       tag, {.name = "Review", .example = R"({"verdict": "comment", "text": "why 20?",
-             "key": "prod/order-service/default/application.yaml", "line": 1})"},
+             "address": "prod/order-service/default/application.yaml", "line": 1})"},
       flattened_member<&T::request>(),
       member<&T::verdict>("verdict",
                           "approve requires If-Match. send_back: requests changes from the author, and removes the "
@@ -350,7 +350,7 @@ RecordDescriptor describe(TypeTag<ReviewRequest> tag) {
                           "resolve and unresolve require `thread`.")
           .schema(R"({"enum": ["comment", "approve", "send_back", "withdraw", "resolve", "unresolve"]})"),
       member<&T::text>("text", "Required for comment and send_back").omit_empty(),
-      member<&T::address>("key", "The config to which the comment refers").omit_empty(),
+      member<&T::address>("address", "The config to which the comment refers").formerly("key").omit_empty(),
       member<&T::line>("line", "The line of its new content").schema(kPositiveIntegerSchema),
       member<&T::thread>("thread", "The id of a comment, to reply to its thread or to resolve it")
           .omit_empty()

@@ -61,12 +61,12 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
   using T = Instance;
   return make_record(
       tag,
-      {.name = "Instance", .example = R"({"key": "prod/order-service/default/application.yaml", "address": "10.0.0.7",
+      {.name = "Instance", .example = R"({"address": "prod/order-service/default/application.yaml", "ip": "10.0.0.7",
           "client": "order-service/2.1", "protocol": "config-center", "version": 3, "revision": 42,
           "behind": false, "state": "running", "seen": "2026-01-02T03:04:05.678Z", "instance": "order-3",
           "gray": "canary", "node": 1})"},
-      member<&T::address>("key"),
-      member<&T::ip>("address",
+      member<&T::address>("address"),
+      member<&T::ip>("ip",
                           "The address by which gray releases select the instance: the one that it sends, otherwise "
                           "that of its connection"),
       member<&T::user_agent>("client", "The User-Agent of the client"),
@@ -109,7 +109,7 @@ RecordDescriptor describe(TypeTag<InstancePage> tag) {
 RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
   using T = InstanceCountsRequest;
   return make_record(tag, {},
-                query_param<&T::address>("key", "The config", R"("prod/order-service/default/application.yaml")").required());
+                query_param<&T::address>("address", "The config", R"("prod/order-service/default/application.yaml")").required());
 }
 
 RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
@@ -138,7 +138,7 @@ RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
 
 RecordDescriptor describe(TypeTag<ReportedConfig> tag) {
   using T = ReportedConfig;
-  return make_record(tag, {}, member<&T::address>("key"),
+  return make_record(tag, {}, member<&T::address>("address").formerly("key"),
                 member<&T::revision>(
                     "revision", "X-Config-Revision of the content; absent: the content that the instance last received")
                     .omit_empty());
@@ -148,7 +148,7 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
   using T = InstanceReport;
   return with_validator<T, validate_instance_report>(
       make_record(tag, {.name = "InstanceReport", .example = R"({"state": "refused", "reason": "pool.size must be positive",
-          "configs": [{"key": "prod/order-service/default/application.yaml", "revision": 42}]})"},
+          "configs": [{"address": "prod/order-service/default/application.yaml", "revision": 42}]})"},
              member<&T::state>("state", "applying: the instance is still applying the content, which can take minutes"),
              member<&T::reason>("reason", "The reason for a refusal. Only the first 300 bytes are kept").omit_empty(),
              member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})")));
@@ -157,7 +157,7 @@ RecordDescriptor describe(TypeTag<InstanceReport> tag) {
 RecordDescriptor describe(TypeTag<InstanceFilter> tag) {
   using T = InstanceFilter;
   return with_validator<T, validate_instance_filter>(
-      make_record(tag, {}, query_param<&T::address>("key", "Only instances that read this config"),
+      make_record(tag, {}, query_param<&T::address>("address", "Only instances that read this config"),
              query_param<&T::prefix>("prefix", "Only instances that read configs whose addresses begin with this"),
              flattened_member<&T::page>()));
 }

@@ -6,9 +6,9 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<CheckConfigRequest> tag) {
   using T = CheckConfigRequest;
-  return make_record(tag, {.name = "ContentToCheck", .example = R"({"key": "prod/order-service/default/application.yaml",
+  return make_record(tag, {.name = "ContentToCheck", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
-                member<&T::address>("key"), member<&T::content>("content").defaulted(),
+                member<&T::address>("address").formerly("key"), member<&T::content>("content").defaulted(),
                 member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
                     .with_codec(optional_format_codec()));
 }

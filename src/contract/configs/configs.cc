@@ -18,7 +18,7 @@ Result<> validate_content_source(const PublishConfigRequest& config) {
 const RecordDescriptor& config_write_descriptor() {
   using T = ConfigWrite;
   static const RecordDescriptor kDescriptor =
-      make_record(TypeTag<T>(), {}, member<&T::address>("key", "environment/application/cluster/name"),
+      make_record(TypeTag<T>(), {}, member<&T::address>("address", "environment/application/cluster/name").formerly("key"),
              member<&T::content>("content", "The content to publish"),
              member<&T::draft_revision>("draft_revision", "Publish the draft instead, if it still has this revision")
                  .schema(kPositiveIntegerSchema),
@@ -38,7 +38,7 @@ Result<ConfigWrite> decode_config_write(const json::object& input) {
   const std::vector<FieldDescriptor>& fields = config_write_descriptor().fields;
   for (const auto& entry : input) {
     const std::string_view name = entry.key();
-    if (std::ranges::find(fields, name, &FieldDescriptor::name) == fields.end())
+    if (std::ranges::none_of(fields, [&](const FieldDescriptor& field) { return field.accepts_name(name); }))
       return fail(errors::WriteMemberUnknown{.name = name});
     if (name == "if_match" && !from_json<Revision>(entry.value(), DecodeMode::strict))
       return fail(errors::WriteIfMatchInvalid{});
@@ -118,13 +118,13 @@ RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
   return make_record(tag,
                 {.name = "Config",
                  .description = "A published config, without its content",
-                 .example = R"({"key": "prod/order-service/default/application.yaml", "environment": "prod",
+                 .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
                    "application": "order-service", "cluster": "default", "name": "application.yaml", "format": "yaml",
                    "secret": false, "version": 3, "revision": 42, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                    "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z",
                    "matches": [{"line": 2, "text": "  pool: 20", "key": "db.pool"}]})"},
-                member<&T::address>("key"), member<&T::environment>("environment"), member<&T::application>("application"),
+                member<&T::address>("address"), member<&T::environment>("environment"), member<&T::application>("application"),
                 member<&T::cluster>("cluster"), member<&T::name>("name"), member<&T::format>("format"),
                 member<&T::secret>("secret"), member<&T::release_number>("version"), member<&T::revision>("revision"),
                 member<&T::size>("size"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
@@ -195,9 +195,9 @@ RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
   using T = WriteConfigsRequest;
   return with_validator<T, validate_writes>(make_record(
       tag, {.name = "Writes", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
-                {"key": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
-                {"key": "prod/order-service/default/old.yaml", "delete": true},
-                {"key": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
+                {"address": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
+                {"address": "prod/order-service/default/old.yaml", "delete": true},
+                {"address": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
       member<&T::configs>("configs").schema(R"({"minItems": 1, "maxItems": 1000})"), comment_query_param<&T::comment>()));
 }
 

@@ -112,7 +112,7 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                      .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
                        "text/event-stream": {"schema": {"type": "string"},
-                         "example": "id: 42\nevent: published\ndata: {\"key\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
+                         "example": "id: 42\nevent: published\ndata: {\"address\": \"prod/shop/default/a.yaml\", …}\n\n"}})"},
                     kConfigNotModified}},
      .extra_statuses = {404},
      .not_found_response = "ConfigNotFound"}};

@@ -7,10 +7,10 @@ RecordDescriptor describe(TypeTag<Draft> tag) {
   return make_record(tag,
                 {.name = "Draft",
                  .description = "A draft, without its content",
-                 .example = R"({"key": "prod/order-service/default/application.yaml", "format": "yaml",
+                 .example = R"({"address": "prod/order-service/default/application.yaml", "format": "yaml",
                    "base_version": 3, "revision": 44, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                    "author": "li", "time": "2026-01-02T03:04:05.678Z"})"},
-                member<&T::address>("key"), member<&T::format>("format"), ignored_member<&T::content>(),
+                member<&T::address>("address"), member<&T::format>("format"), ignored_member<&T::content>(),
                 member<&T::base_release>("base_version", "The release on which the draft is based; 0: none"),
                 member<&T::revision>("revision", "The revision of the commit that saved the draft"),
                 member<&T::size_bytes>("size"), md5_member<&T::md5>(),
@@ -39,9 +39,9 @@ RecordDescriptor describe(TypeTag<SaveDraftRequest> tag) {
 RecordDescriptor describe(TypeTag<SaveDraftResponse> tag) {
   using T = SaveDraftResponse;
   return make_record(
-      tag, {.name = "SavedDraft", .example = R"({"key": "prod/order-service/default/application.yaml",
+      tag, {.name = "SavedDraft", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "revision": 44, "base_version": 3, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab", "valid": true})"},
-      member<&T::address>("key"), member<&T::revision>("revision", "The revision of the draft, for If-Match"),
+      member<&T::address>("address"), member<&T::revision>("revision", "The revision of the draft, for If-Match"),
       member<&T::base_release>("base_version", "The release on which the draft is based; 0: nothing was published"),
       md5_member<&T::md5>(),
       member<&T::valid>("valid", "Whether the draft can be published in its current state; drafts can be invalid"),
@@ -56,8 +56,8 @@ RecordDescriptor describe(TypeTag<DiscardDraftRequest> tag) {
 RecordDescriptor describe(TypeTag<DiscardDraftResponse> tag) {
   return make_record(tag,
                 {.name = "DiscardedDraft",
-                 .example = R"({"key": "prod/order-service/default/application.yaml", "revision": 45})"},
-                member<&DiscardDraftResponse::address>("key"), member<&DiscardDraftResponse::revision>("revision"));
+                 .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 45})"},
+                member<&DiscardDraftResponse::address>("address"), member<&DiscardDraftResponse::revision>("revision"));
 }
 
 }  // namespace cc::contract

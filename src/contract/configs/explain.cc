@@ -54,7 +54,7 @@ RecordDescriptor describe(TypeTag<ExplainKeyRequest> tag) {
                              "those of its latest request are used. Default: no gray releases",
                              R"("order-3")"),
       query_param<&T::labels>("labels", "The labels of the instance, separated by commas"),
-      query_param<&T::ip>("address", "The IP address of the instance"),
+      query_param<&T::ip>("ip", "The IP address of the instance"),
       query_param<&T::reveal>("reveal",
                            "true: also returns secret and encrypted values, where the caller has the permission "
                            "reveal. This is audited",
@@ -89,7 +89,7 @@ RecordDescriptor describe(TypeTag<UnreadableSource> tag) {
 
 RecordDescriptor describe(TypeTag<InstanceSummary> tag) {
   using T = InstanceSummary;
-  return make_record(tag, {.name = "ExplainedInstance"}, member<&T::name>("name"), member<&T::ip>("address"),
+  return make_record(tag, {.name = "ExplainedInstance"}, member<&T::name>("name"), member<&T::ip>("ip"),
                 member<&T::last_seen_at>("seen", "Its latest request; absent if only the parameters were used").omit_empty());
 }
 

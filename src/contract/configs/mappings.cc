@@ -60,7 +60,7 @@ RecordDescriptor describe(TypeTag<MappingImpact> tag) {
   using T = MappingImpact;
   return make_record(
       tag, {.name = "MappingLoss", .description = "The instances that would no longer get a config"},
-      member<&T::address>("key"), member<&T::replacement_address>("instead", "The config that they would get. Absent: none").omit_empty(),
+      member<&T::address>("address"), member<&T::replacement_address>("instead", "The config that they would get. Absent: none").omit_empty(),
       member<&T::instance_count>("count"), member<&T::instances>("instances", "The names or addresses of the first five"));
 }
 

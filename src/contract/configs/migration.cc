@@ -4,9 +4,9 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<MigratedConfig> tag) {
   using T = MigratedConfig;
-  return make_record(tag, {.name = "MigratedConfig", .example = R"({"key": "prod/order-service/default/application.yaml",
+  return make_record(tag, {.name = "MigratedConfig", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "source": "nacos:public", "changed_here": false, "deleted": false})"},
-                member<&T::address>("key"), member<&T::source>("source", "The source given in the import, or unknown"),
+                member<&T::address>("address"), member<&T::source>("source", "The source given in the import, or unknown"),
                 member<&T::modified_locally>("changed_here", "Whether it was published or deleted after its last import"),
                 member<&T::deleted>("deleted"));
 }

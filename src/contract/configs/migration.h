@@ -35,7 +35,7 @@ inline constexpr Operation<ListMigratedConfigsRequest, Page<MigratedConfig>> kLi
      .tag = "Moving",
      .summary = "List the configs that came from other products",
      .features = kConsistency,
-     .responses = {{{200, "Those whose drafts the caller may read, by key"}}}}};
+     .responses = {{{200, "Those whose drafts the caller may read, by address"}}}}};
 
 inline constexpr Operation<ListImportMarksRequest, Page<ImportMark>> kListImportMarks{
     {.path = "/v1/migration/marks",

@@ -115,7 +115,7 @@ RecordDescriptor describe(TypeTag<TargetDraft> tag) {
 RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
   using T = PromotedConfig;
   return make_record(
-      tag, {.name = "PromotedConfig"}, member<&T::address>("key", "The address of the config in the target"),
+      tag, {.name = "PromotedConfig"}, member<&T::address>("address", "The address of the config in the target"),
       member<&T::source_address>("from"),
       member<&T::result>(
           "result",
@@ -146,7 +146,7 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
   using T = PromotionResponse;
   return make_record(
       tag, {.name = "Promotion", .example = R"({"saved": true, "revision": 57, "missing": [], "configs": [
-         {"key": "prod/order-service/default/application.yaml",
+         {"address": "prod/order-service/default/application.yaml",
           "from": "staging/order-service/default/application.yaml", "result": "keys", "secret": false,
           "from_version": 7, "version": 3, "keys": [{"key": "server.port", "before": "80", "after": "8080"}],
           "kept": ["spring.datasource.url"]}]})"},

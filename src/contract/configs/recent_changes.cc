@@ -34,7 +34,7 @@ RecordDescriptor describe(TypeTag<ChangeFailure> tag) {
        .description = "With gray.abandon or gray.change: the gray release was abandoned or paused automatically. With "
                       "other actions: instances have refused the published content or were lost, and it stays "
                       "published until somebody rolls the revision back."},
-      member<&T::address>("key", "The config in which the failure was detected; it is not always among the listed ones"),
+      member<&T::address>("address", "The config in which the failure was detected; it is not always among the listed ones"),
       member<&T::reason>("reason", "In English. It names instances, whose names are untrusted text"),
       member<&T::inconclusive>("inconclusive",
                                "The evidence against the published content comes from anonymous callers or, for a "

@@ -53,7 +53,7 @@ std::vector<ReleaseWarning> to_release_warnings(const ReleaseInfo& release) {
 RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
   using T = ReleaseInfo;
   return make_record(
-      tag, {}, member<&T::address_text>("key", "The address of the config: environment/application/cluster/name"),
+      tag, {}, member<&T::address_text>("address", "The address of the config: environment/application/cluster/name"),
       member<&T::number>(
           "version",
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
@@ -84,7 +84,7 @@ RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
   return make_record(tag,
                 {.name = "GrayContent",
                  .description = "Current or earlier content of a gray release. Read it with gray=@REVISION"},
-                member<&T::address>("key", "The address of the config"),
+                member<&T::address>("address", "The address of the config"),
                 member<&T::name>("name", "The name of the gray release"),
                 member<&T::revision>("revision", "The revision in which the gray release got it"),
                 member<&T::base_release>("base_version", "The release on which it is based"), member<&T::time>("time"),
@@ -182,7 +182,7 @@ RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
 RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
   return make_record(
       tag, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
-                   {"key": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
+                   {"address": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
                     "deleted": false, "format": "yaml", "secret": false, "size": 20,
                     "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                     "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",

@@ -24,7 +24,7 @@ RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
 }
 
 RecordDescriptor describe(TypeTag<GrayReleaseRef> tag) {
-  return make_record(tag, {}, member<&GrayReleaseRef::address>("key"), member<&GrayReleaseRef::name>("name"));
+  return make_record(tag, {}, member<&GrayReleaseRef::address>("address"), member<&GrayReleaseRef::name>("name"));
 }
 
 RecordDescriptor describe(TypeTag<RollbackPreview> tag) {

@@ -7,7 +7,7 @@ namespace {
 
 // A table cannot say that an item has one of two forms.
 constexpr std::string_view kWatchItemsSchema = R"({"maxItems": 10000, "items": {"oneOf": [
-  {"type": "object", "required": ["key"], "properties": {"key": {"type": "string", "description": "The address of a config"},
+  {"type": "object", "required": ["address"], "properties": {"address": {"type": "string", "description": "The address of a config"},
     "revision": {"type": "integer", "minimum": 0,
       "description": "The revision that the client has; absent or 0: none"}}},
   {"type": "object", "required": ["prefix"], "properties": {
@@ -24,7 +24,7 @@ Result<> validate_watch_item(const WatchItem& item) {
 
 RecordDescriptor describe(TypeTag<WatchItem> tag) {
   using T = WatchItem;
-  return with_validator<T, validate_watch_item>(make_record(tag, {}, member<&T::address>("key"), member<&T::prefix>("prefix"),
+  return with_validator<T, validate_watch_item>(make_record(tag, {}, member<&T::address>("address").formerly("key"), member<&T::prefix>("prefix"),
                                                 member<&T::revision>("revision").defaulted()));
 }
 
@@ -35,7 +35,7 @@ RecordDescriptor describe(TypeTag<WatchRequest> tag) {
       {.name = "WatchRequest",
        .description = "The configs to watch. A prefix includes all configs whose addresses begin with it.",
        .example = R"({"wait": "30s", "items": [
-                   {"key": "prod/order-service/default/application.yaml", "revision": 41},
+                   {"address": "prod/order-service/default/application.yaml", "revision": 41},
                    {"prefix": "prod/shop/", "revision": 0}]})"},
       member<&T::wait_timeout>("wait", "How long to wait if nothing has changed: 30s, at most 5m. Default: do not wait")
           .omit_empty()

@@ -205,7 +205,7 @@ RecordDescriptor describe(TypeTag<StepsResponse> tag) {
 RecordDescriptor describe(TypeTag<GrayRelease> tag) {
   using T = GrayRelease;
   static const RecordDescriptor kRule = describe_gray_rule();
-  return make_record(tag, {}, member<&T::address>("key"), member<&T::name>("name"), flattened_member<&T::rule>(kRule),
+  return make_record(tag, {}, member<&T::address>("address"), member<&T::name>("name"), flattened_member<&T::rule>(kRule),
                 member<&T::format>("format"), member<&T::secret>("secret"), member<&T::size>("size"),
                 member<&T::md5>("md5", "Empty for a secret config without permission to see it"),
                 member<&T::sha256>("sha256"),
@@ -235,7 +235,7 @@ RecordDescriptor describe(TypeTag<GrayReleaseResponse> tag) {
       tag,
       {.name = "GrayRelease",
        .description = "Content that some instances get instead of the published content",
-       .example = R"({"key": "prod/order-service/default/application.yaml", "name": "canary", "percent": 20,
+       .example = R"({"address": "prod/order-service/default/application.yaml", "name": "canary", "percent": 20,
          "labels": [], "addresses": [], "format": "yaml", "secret": false, "size": 10,
          "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
          "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "base_version": 3,
@@ -271,7 +271,7 @@ GrayReleaseResponse to_gray_release_response(const GrayRelease& release, const I
 
 RecordDescriptor describe(TypeTag<GrayFilter> tag) {
   return with_validator<GrayFilter, validate_gray_filter>(
-      make_record(tag, {}, query_param<&GrayFilter::address>("key", "Only gray releases of this config"),
+      make_record(tag, {}, query_param<&GrayFilter::address>("address", "Only gray releases of this config"),
              query_param<&GrayFilter::prefix>("prefix", "Only gray releases of configs whose addresses begin with this")));
 }
 
@@ -285,8 +285,8 @@ RecordDescriptor describe(TypeTag<AbandonGrayReleaseResponse> tag) {
   return make_record(
       tag,
       {.name = "AbandonedGray",
-       .example = R"({"key": "prod/order-service/default/application.yaml", "name": "canary", "revision": 57})"},
-      member<&T::address>("key"), member<&T::name>("name"), member<&T::revision>("revision").schema(kPositiveIntegerSchema),
+       .example = R"({"address": "prod/order-service/default/application.yaml", "name": "canary", "revision": 57})"},
+      member<&T::address>("address"), member<&T::name>("name"), member<&T::revision>("revision").schema(kPositiveIntegerSchema),
       member<&T::grouped_configs>("together_with",
                                 "The other configs of its group, whose gray releases ended in the same commit")
           .omit_empty());

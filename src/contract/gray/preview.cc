@@ -7,8 +7,8 @@ RecordDescriptor describe(TypeTag<GrayPreviewRequest> tag) {
   return make_record(
       tag,
       {.name = "PreviewedRule",
-       .example = R"({"keys": ["prod/order-service/default/application.yaml"], "name": "canary", "percent": 20})"},
-      member<&T::configs>("keys", "The config, or all configs of the change request"),
+       .example = R"({"configs": ["prod/order-service/default/application.yaml"], "name": "canary", "percent": 20})"},
+      member<&T::configs>("configs", "The config, or all configs of the change request"),
       member<&T::name>("name", "The gray release. If it exists, its current instances are selected first").omit_empty(),
       member<&T::percent>("percent", "Absent: only the members"), member<&T::labels>("labels").omit_empty(),
       member<&T::ip_ranges>("addresses").omit_empty(), member<&T::members>("members").omit_empty(),
@@ -21,7 +21,7 @@ RecordDescriptor describe(TypeTag<GrayPreviewInstance> tag) {
   using T = GrayPreviewInstance;
   return make_record(tag, {.name = "PreviewedInstance"},
                 member<&T::name>("name", "For `members`: the name of the instance, otherwise its address"),
-                member<&T::ip>("address"), member<&T::matches>("matches", "Whether 100 % would select it"),
+                member<&T::ip>("ip"), member<&T::matches>("matches", "Whether 100 % would select it"),
                 member<&T::selected>("selected", "Whether it would get the content"));
 }
 
@@ -30,7 +30,7 @@ RecordDescriptor describe(TypeTag<GrayPreview> tag) {
   return make_record(
       tag,
       {.name = "GrayPreview",
-       .example = R"({"items": [{"name": "order-3", "address": "10.0.0.7", "matches": true, "selected": true}]})"},
+       .example = R"({"items": [{"name": "order-3", "ip": "10.0.0.7", "matches": true, "selected": true}]})"},
       member<&T::items>("items"),
       member<&T::incomplete>("incomplete",
                              "There may be more instances: a node did not answer or has just started, or a config has "

@@ -8,7 +8,7 @@ const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
 
 RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease> tag) {
   using T = RolloutStatus::ConfigRelease;
-  return make_record(tag, {}, member<&T::address>("key"),
+  return make_record(tag, {}, member<&T::address>("address"),
                 member<&T::release_number>("version", "Its release, once the rollout is published").omit_empty());
 }
 
@@ -19,7 +19,7 @@ RecordDescriptor describe(TypeTag<RolloutStatus> tag) {
       {.name = "RolloutStatus",
        .description = "A change that is rolled out in the steps that its environment requires",
        .example = R"({"name": "rollout-42", "status": "rolling out", "revision": 42,
-                   "configs": [{"key": "prod/order-service/default/application.yaml"}]})"},
+                   "configs": [{"address": "prod/order-service/default/application.yaml"}]})"},
       member<&T::name>("name", "The name of its gray releases; empty after a dry run"),
       member<&T::phase>("status", "published: for all instances"), member<&T::configs>("configs"),
       member<&T::revision>("revision", "The revision in which it ended; until then, the one in which it started"),

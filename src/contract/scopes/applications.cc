@@ -57,7 +57,7 @@ RecordDescriptor describe(TypeTag<DeleteApplicationRequest> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ConfigUsage> tag) {
-  return make_record(tag, {}, member<&ConfigUsage::address>("key"), member<&ConfigUsage::instances>("instances"));
+  return make_record(tag, {}, member<&ConfigUsage::address>("address"), member<&ConfigUsage::instances>("instances"));
 }
 
 RecordDescriptor describe(TypeTag<DeleteApplicationResponse> tag) {

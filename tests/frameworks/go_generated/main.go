@@ -39,7 +39,7 @@ func main() {
 		}
 	case "watch":
 		var item api.WatchRequest_Items_Item
-		must(0, item.FromWatchRequestItems0(api.WatchRequestItems0{Key: "prod/shop/default/" + name}))
+		must(0, item.FromWatchRequestItems0(api.WatchRequestItems0{Address: "prod/shop/default/" + name}))
 		wait := "2m"
 		request := api.WatchRequest{Wait: &wait, Items: []api.WatchRequest_Items_Item{item}}
 		fmt.Print(must(client.WatchWithResponse(ctx, nil, request)).JSON200.Changes[0].Sha256)

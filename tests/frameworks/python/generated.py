@@ -23,7 +23,7 @@ elif command == "read":
     read = read_config.sync("prod", "shop", "default", name, client=client)
     result = read.error.code.value if isinstance(read, models.Error) else read
 elif command == "watch":
-    request = models.WatchRequest.from_dict({"wait": "2m", "items": [{"key": f"prod/shop/default/{name}"}]})
+    request = models.WatchRequest.from_dict({"wait": "2m", "items": [{"address": f"prod/shop/default/{name}"}]})
     result = watch.sync(client=client, body=request).changes[0].sha256
 elif command == "import":
     result = str(len(import_application.sync("prod", name, client=client, body=given()).published))

@@ -71,7 +71,7 @@ class Fake:
         release = Release(key, version, self.revision, content, comment)
         if not self.strikes("loses"):
             releases.append(release)
-        answer = 200, {}, json.dumps({"key": key, "version": release.version, "revision": release.revision}).encode()
+        answer = 200, {}, json.dumps({"address": key, "version": release.version, "revision": release.revision}).encode()
         if not self.strikes("forgets", 0.5):
             self._answered[name] = answer
         self._changed.notify_all()
@@ -107,7 +107,7 @@ class Fake:
             self._changed.wait_for(changes, wait)
             told = [
                 {
-                    "key": r.key,
+                    "address": r.key,
                     "version": r.version,
                     "revision": r.revision,
                     "deleted": r.content is None,
@@ -128,7 +128,7 @@ class Fake:
         with self._changed:
             items = [
                 {
-                    "key": r.key,
+                    "address": r.key,
                     "version": r.version,
                     "revision": r.revision,
                     "deleted": r.content is None,

@@ -412,5 +412,5 @@ class Streamer(Watcher):
 def told_release(change):
     """A notification about one config."""
     return Release(
-        change["key"], change["version"], change["revision"], None if change["deleted"] else change["sha256"]
+        change["address"], change["version"], change["revision"], None if change["deleted"] else change["sha256"]
     )

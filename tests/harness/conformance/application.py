@@ -45,7 +45,7 @@ class Application:
     def commit(self, contents):
         """Publishes {name: text} in one commit. None deletes a config."""
         changes = [
-            {"key": self.key_of(name), **({"delete": True} if text is None else {"content": text})}
+            {"address": self.key_of(name), **({"delete": True} if text is None else {"content": text})}
             for name, text in contents.items()
         ]
         self.admin.post("/v1/configs", {"configs": changes}, expect=200)
@@ -60,7 +60,7 @@ class Application:
             return item.get("state") == state and not item["behind"]
 
         def all_are_shown():
-            listed.update((each.get("instance"), each) for each in self.admin.items("/v1/instances", key=self.config))
+            listed.update((each.get("instance"), each) for each in self.admin.items("/v1/instances", address=self.config))
             return all(shown(each.name) for each in programs)
 
         listed = {}

@@ -62,7 +62,7 @@ function Side({ title, instances, size, isNew }: { title: string; instances: Ins
 
 export function Picture({ gray }: { gray: Gray }) {
   const t = useTexts(texts);
-  const { data, error, refetch } = useInstances({ config: parseKey(gray.key) }, { isQuick: true });
+  const { data, error, refetch } = useInstances({ config: parseKey(gray.address) }, { isQuick: true });
   const all = data?.items ?? [];
   const withIt = all.filter((one) => grayOf(one) === gray.name);
   const others = all.filter((one) => grayOf(one) !== gray.name);

@@ -15,7 +15,7 @@ import { useGrayWords } from "./words";
 function Row({ gray }: { gray: GrayGroup }) {
   const t = useTexts(texts);
   const { nameOf, startedBy } = useGrayWords();
-  const key = parseKey(gray.key);
+  const key = parseKey(gray.address);
   const { change_request: number, keys } = gray;
   return (
     <Paper component="li" withBorder px="sm" py={8} style={{ overflowWrap: "anywhere" }}>
@@ -67,7 +67,7 @@ export function GrayRows({ grays }: { grays: readonly GrayGroup[] }) {
       <MissingNodes nodes={grays[0]?.missing_nodes} />
       <Stack component="ul" gap={6} m={0} p={0} style={{ listStyle: "none" }}>
         {grays.map((gray) => (
-          <Row key={`${gray.key} ${gray.name}`} gray={gray} />
+          <Row key={`${gray.address} ${gray.name}`} gray={gray} />
         ))}
       </Stack>
     </>

@@ -28,7 +28,7 @@ export function StepsNotice({ environments, apps }: { environments: readonly str
   });
 }
 
-type Published = Pick<Schemas["Published"], "key" | "at_once">;
+type Published = Pick<Schemas["Published"], "address" | "at_once">;
 
 // Why configs were published at once, although steps are required; "" if there are none.
 export function useAtOnce() {
@@ -36,7 +36,7 @@ export function useAtOnce() {
   return (published: readonly Published[]) =>
     (["new", "no_instances", "same_content"] as const)
       .flatMap((why) => {
-        const names = published.filter(({ at_once }) => at_once === why).map(({ key }) => parseKey(key).name);
+        const names = published.filter(({ at_once }) => at_once === why).map(({ address }) => parseKey(address).name);
         const shown = names.length > 3 ? [...names.slice(0, 3), "…"] : names;
         return names.length > 0 ? [t(`at_once_${why}`, { names: shown.join(", ") })] : [];
       })
@@ -53,6 +53,6 @@ export function useFollowRollout() {
     const message = [first && t("rolling_out", { count: rollout.configs.length }), atOnce(published)].filter(Boolean);
     if (message.length > 0) notifyDone(message.join(" "));
     if (!first) return;
-    void navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(first.key)), search: { tab: "gray" } });
+    void navigate({ to: "/apps/$app/$env/$cluster/$", params: linkTo(parseKey(first.address)), search: { tab: "gray" } });
   };
 }

@@ -32,7 +32,7 @@ export function Harmed({ instances }: { instances: readonly Instance[] }) {
       ))}
       {instances.length > most && (
         <Text component="li" size="sm">
-          <ConfigLink to={parseKey(first.key)} tab="instances">
+          <ConfigLink to={parseKey(first.address)} tab="instances">
             {t("more", { number: instances.length - most })}
           </ConfigLink>
         </Text>

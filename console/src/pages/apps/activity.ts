@@ -13,7 +13,7 @@ import { useMay } from "../../api/rights";
 export const draftsQuery = {
   queryKey: ["drafts"],
   queryFn: () => askAll((cursor) => api.GET("/v1/drafts", { params: { query: { limit: 1000, cursor } } })),
-  meta: dependsOnListed<Schemas["Draft"][]>("draft", (all) => all.map(({ key }) => key)),
+  meta: dependsOnListed<Schemas["Draft"][]>("draft", (all) => all.map(({ address }) => address)),
 };
 
 function groupBy<T>(items: readonly T[], namesOf: (item: T) => string[]) {
@@ -23,11 +23,11 @@ function groupBy<T>(items: readonly T[], namesOf: (item: T) => string[]) {
   return groups;
 }
 
-const applicationOf = ({ key }: { key: string }) => [parseKey(key).app];
+const applicationOf = ({ address }: { address: string }) => [parseKey(address).app];
 
 // Instances in different environments can have the same name and address.
 export const programsIn = (instances: readonly Instance[]) =>
-  [...groupBy(instances, ({ key }) => [parseKey(key).env]).values()].flatMap(programsOf);
+  [...groupBy(instances, ({ address }) => [parseKey(address).env]).values()].flatMap(programsOf);
 
 // The items of an application. undefined: not known, because the list has not loaded or the user may not see them.
 function useByApplication<T>(

@@ -77,7 +77,7 @@ export function useActivityColumns(rowCount: number): Column<Schemas["Applicatio
       sort: ({ name }) => graysOf(name)?.length ?? 0,
       cell: ({ name }) => {
         const grays = graysOf(name);
-        return list(grays && groupsOf(grays), ({ key, name, held, percent, members = [], labels, addresses }) => {
+        return list(grays && groupsOf(grays), ({ address: key, name, held, percent, members = [], labels, addresses }) => {
           const isShare = labels.length + addresses.length === 0;
           const reach = percent === 0 ? t("instance_count", { count: members.length }) : isShare ? `${percent}%` : name;
           return (

@@ -11,7 +11,7 @@ import { useReview } from "./useReview";
 
 interface Props {
   request: OpenedRequest;
-  about: Pick<Schemas["Review"], "key" | "line" | "thread">;
+  about: Pick<Schemas["Review"], "address" | "line" | "thread">;
   label: string;
   close: () => void;
   children?: ReactNode; // further fields

@@ -29,7 +29,7 @@ interface Props {
 
 // The texts to compare, if there are any. Of a published request: what it has changed then.
 function useSides({ request, config }: Props): { sides?: { before: string; after: string }; error?: Error | null } {
-  const { key, base_version: base } = config;
+  const { address: key, base_version: base } = config;
   const version = config.delete ? 0 : (config.version ?? 0);
   const isWanted = request.status === "published" && !config.masked;
   const before = useQuery({ ...releaseQuery(parseKey(key), base), enabled: isWanted && base > 0 });
@@ -111,8 +111,8 @@ function NewComment({ request, config }: Props) {
   return (
     <CommentForm
       request={request}
-      about={{ key: config.key, ...(line !== "" && { line }) }}
-      label={t("comment_on", { name: parseKey(config.key).name })}
+      about={{ address: config.address, ...(line !== "" && { line }) }}
+      label={t("comment_on", { name: parseKey(config.address).name })}
       close={() => setLine(null)}
     >
       <NumberInput
@@ -133,11 +133,11 @@ function NewComment({ request, config }: Props) {
 // One config of a request: what changes, and what is said about its lines.
 export function ConfigChange({ request, config, onShown }: Props & { onShown: () => void }) {
   const t = useTexts(texts);
-  const key = parseKey(config.key);
+  const key = parseKey(config.address);
   const { sides, error } = useSides({ request, config });
   // The lines with a new comment, and the request as it was then: the contents may change while the user types.
   const [picked, setPicked] = useState<ReadonlyMap<number, OpenedRequest>>(new Map());
-  const threads = request.events.filter((event) => beginsThread(event) && event.key === config.key);
+  const threads = request.events.filter((event) => beginsThread(event) && event.address === config.address);
   const lineOf = (first: ReviewEvent) => (sides && !config.delete ? first.current_line : undefined);
   const lines = threads.flatMap((first) => lineOf(first) ?? []);
   const mayComment = useMayComment(request);
@@ -154,7 +154,7 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
         {seen && (
           <CommentForm
             request={seen}
-            about={{ key: config.key, line }}
+            about={{ address: config.address, line }}
             label={t("comment_on", { name: key.name })}
             close={close}
           />
@@ -163,7 +163,7 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
     );
   };
   return (
-    <Box component="section" aria-label={config.key} id={config.key} style={{ scrollMarginTop: 72 }}>
+    <Box component="section" aria-label={config.address} id={config.address} style={{ scrollMarginTop: 72 }}>
       <Group gap="xs" mb={6}>
         <Text size="sm" fw={600} component="h2">
           <ApplicationName name={key.app} /> / {key.cluster !== "default" && `${key.cluster} / `}

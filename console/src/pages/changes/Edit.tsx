@@ -25,7 +25,7 @@ function useStarted(request: OpenedRequest) {
       const { join } = await import("../../editor/merge");
       return Promise.all(
         request.configs.map(async (config) => {
-          const key = parseKey(config.key);
+          const key = parseKey(config.address);
           const newest = await client.fetchQuery(newestQuery(key));
           const there = newest && !newest.deleted ? newest : null;
           const start = { config, text: config.content ?? "", live: there?.revision ?? 0, joined: 0 };
@@ -54,10 +54,10 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
   const save = useMutation({
     mutationFn: () => {
       const items = (started.data ?? []).map(({ config, text, live }): NewItem => {
-        if (config.delete) return { key: config.key, delete: true, if_match: live };
-        const content = typed.current.get(config.key)?.() ?? text;
-        const { key, format, secret } = config;
-        return { key, content, format, secret, if_match: live, empty: content.trim() === "" || undefined };
+        if (config.delete) return { address: config.address, delete: true, if_match: live };
+        const content = typed.current.get(config.address)?.() ?? text;
+        const { address, format, secret } = config;
+        return { address, content, format, secret, if_match: live, empty: content.trim() === "" || undefined };
       });
       const isSame = items.every((item, index) => {
         const config = request.configs[index];
@@ -90,10 +90,10 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
       {started.error && <Failure error={started.error} retry={() => void started.refetch()} />}
       {!started.data && !started.error && <Loader />}
       {started.data?.map(({ config, text, joined }) => (
-        <section key={config.key} aria-label={config.key}>
+        <section key={config.address} aria-label={config.address}>
           <Group gap="xs" mb={6}>
             <Text size="sm" fw={600} className="mono">
-              {config.key}
+              {config.address}
             </Text>
             {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
           </Group>
@@ -109,8 +109,8 @@ export function Edit({ request, close }: { request: OpenedRequest; close: () => 
               <Editor
                 text={text}
                 format={config.format ?? "text"}
-                label={t("text_of", { key: config.key })}
-                onChange={(now) => typed.current.set(config.key, now)}
+                label={t("text_of", { key: config.address })}
+                onChange={(now) => typed.current.set(config.address, now)}
                 {...(text.split("\n").length > 24 && { height: "26rem" })}
               />
             </Box>

@@ -10,7 +10,7 @@ import { beginsThread, Said, Thread } from "./Thread";
 export function History({ request }: { request: OpenedRequest }) {
   const t = useTexts(texts);
   const isHere = (event: ReviewEvent) =>
-    event.what !== "comment" || (beginsThread(event) && !request.configs.some(({ key }) => key === event.key));
+    event.what !== "comment" || (beginsThread(event) && !request.configs.some(({ address }) => address === event.address));
   return (
     <section>
       <Title order={2} mb="xs">
@@ -19,9 +19,9 @@ export function History({ request }: { request: OpenedRequest }) {
       <Box component="ul" m={0} p={0} style={{ listStyle: "none" }}>
         {request.events.filter(isHere).map((event) => (
           <Box component="li" key={event.id} py={4}>
-            {event.key && (
+            {event.address && (
               <Text size="xs" c="dimmed" className="mono" style={{ overflowWrap: "anywhere" }}>
-                {event.key}
+                {event.address}
               </Text>
             )}
             {beginsThread(event) ? (

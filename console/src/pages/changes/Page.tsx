@@ -60,7 +60,7 @@ export default function Page() {
       wide: true,
       cell: ({ configs }) => {
         const names = configs
-          .map(({ key }) => parseKey(key))
+          .map(({ address }) => parseKey(address))
           .map(({ app, name }) => `${applicationLabel(app)} / ${name}`);
         return (
           <span title={names.join("\n")}>

@@ -95,7 +95,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
               <RuleFields
                 rule={rule}
                 change={setRule}
-                keys={request.configs.map(({ key }) => key)}
+                keys={request.configs.map(({ address }) => address)}
                 group={request.number}
               />
               {!lacksApprovals && <StepFields rule={rule} change={setRule} />}

@@ -43,7 +43,7 @@ export function PublishBox({ request, rights, next }: Props) {
             {line}
           </Text>
         ))}
-        {stuck && <div>{t("too_few_approvers", { key: stuck.key })}</div>}
+        {stuck && <div>{t("too_few_approvers", { key: stuck.address })}</div>}
         {ignored && <div>{t("ignored", { names: ignored.join(", ") })}</div>}
       </Text>
       {rights.mayPublish && at && (

@@ -86,7 +86,7 @@ function Opened({ request }: { request: OpenedRequest }) {
           {request.description && <Text style={{ whiteSpace: "pre-wrap" }}>{request.description}</Text>}
           <Summary request={request} />
           {request.configs.map((config) => (
-            <ConfigChange key={config.key} request={request} config={config} onShown={() => noteShown(config.key)} />
+            <ConfigChange key={config.address} request={request} config={config} onShown={() => noteShown(config.address)} />
           ))}
           <RequestGray request={request} />
           {isClosed(request) ? (
@@ -100,7 +100,7 @@ function Opened({ request }: { request: OpenedRequest }) {
                       request={request}
                       rights={rights}
                       next={next}
-                      isShown={request.configs.every(({ key, masked }) => masked || shown.has(key))}
+                      isShown={request.configs.every(({ address, masked }) => masked || shown.has(address))}
                     />
                   </Grid.Col>
                 )}

@@ -18,7 +18,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
   const t = useTexts(texts);
   const may = useMay();
   // Also after the request was sent back: its gray releases go on.
-  const mayChange = request.configs.every(({ key }) => may("publish", placeOfConfig(parseKey(key))));
+  const mayChange = request.configs.every(({ address }) => may("publish", placeOfConfig(parseKey(address))));
   const { grays, error, refetch } = useGrays(request);
   if (!request.gray) {
     const last = request.events.filter(({ what }) => what.startsWith("gray")).at(-1);
@@ -41,7 +41,7 @@ export function RequestGray({ request }: { request: OpenedRequest }) {
                 size="xs"
                 variant="default"
                 to="/apps/$app/$env/$cluster/$"
-                params={linkTo(parseKey(gray.key))}
+                params={linkTo(parseKey(gray.address))}
                 search={{ tab: "gray" }}
               >
                 {t("change")}

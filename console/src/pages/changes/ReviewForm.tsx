@@ -62,7 +62,7 @@ export function ReviewForm({ request, rights, next, isShown }: Props) {
   const isEmpty = text.trim() === "";
   const send = useMutation({
     mutationFn: async (action: "comment" | "approve" | "send_back" | "ask_again") => {
-      const configs = request.configs.filter((config) => !config.masked || config.delete).map(({ key }) => key);
+      const configs = request.configs.filter((config) => !config.masked || config.delete).map(({ address }) => address);
       if (action === "approve") await reviewRequest(request, { verdict: action, text, configs });
       else if (action !== "ask_again") await reviewRequest(request, { verdict: action, text });
       else if (!isEmpty) await reviewRequest(request, { verdict: "comment", text });

@@ -29,7 +29,7 @@ const isMove = (key: string, after: string | undefined) => after === key && /\d[
 // What changes in all configs together, and links to each of them.
 export function Summary({ request: { summary, configs, events } }: { request: OpenedRequest }) {
   const t = useTexts(texts);
-  const unresolved = events.filter((event) => beginsThread(event) && event.key && !event.resolved_by);
+  const unresolved = events.filter((event) => beginsThread(event) && event.address && !event.resolved_by);
   const hasMany = configs.length > 1;
   const folding = {
     showLabel: t("show_all"),
@@ -78,10 +78,10 @@ export function Summary({ request: { summary, configs, events } }: { request: Op
         <Spoiler maxHeight={110} {...folding}>
           <Group component="ul" aria-label={t("configs")} gap="4px 20px" m={0} p={0} style={{ listStyle: "none" }}>
             {configs.map((config) => {
-              const count = unresolved.filter(({ key }) => key === config.key).length;
+              const count = unresolved.filter(({ address }) => address === config.address).length;
               return (
-                <Box component="li" key={config.key} mih={24} lh="22px">
-                  <Jump to={config.key} /> {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
+                <Box component="li" key={config.address} mih={24} lh="22px">
+                  <Jump to={config.address} /> {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
                   {count > 0 && <Badge color="caution">{t("unresolved", { count })}</Badge>}
                 </Box>
               );

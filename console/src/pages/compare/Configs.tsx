@@ -55,7 +55,7 @@ export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props)
     () => rows.filter((row) => showsSame || !isSame(row) || row.name === opened),
     [rows, showsSame, opened],
   );
-  const draftOf = useMemo(() => new Map(drafts.map((draft) => [draft.key, draft])), [drafts]);
+  const draftOf = useMemo(() => new Map(drafts.map((draft) => [draft.address, draft])), [drafts]);
 
   const stateOf = ({ state, from: there, keys = [] }: Row) =>
     keys.length > 0

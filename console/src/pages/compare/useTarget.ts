@@ -67,7 +67,7 @@ export function useTarget(key: ConfigKey, live: Schemas["Config"] | undefined) {
     const { revision, base_version, md5 } = saved;
     await remember(
       {
-        key: formatKey(key),
+        address: formatKey(key),
         format,
         base_version,
         revision,

@@ -36,7 +36,7 @@ export function DeletePanel({ configKey, newest, close }: Props) {
     close();
   };
   const propose = async () => {
-    const item = { key: formatKey(configKey), delete: true, if_match: newest.revision };
+    const item = { address: formatKey(configKey), delete: true, if_match: newest.revision };
     const { number } = await openRequest(comment, "", [item]);
     await navigate({ to: "/changes/$number", params: { number: String(number) } });
   };

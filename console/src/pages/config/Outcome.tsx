@@ -23,14 +23,14 @@ function useLastChange(configKey: ConfigKey): Change | undefined {
     queryKey: ["recent changes", "of application", query],
     queryFn: () => ask(api.GET("/v1/changes", { params: { query } })),
     meta: dependsOn(["config"], configKey),
-  }).data?.items.find(({ configs, failure }) => failure?.key === key || configs.some(({ name }) => name === key));
+  }).data?.items.find(({ configs, failure }) => failure?.address === key || configs.some(({ name }) => name === key));
 }
 
 function Failed({ change, failure }: { change: Change; failure: Schemas["ChangeFailure"] }) {
   const t = useTexts(texts);
   const { gray: name } = change;
   const isStopped = change.action === "gray.abandon";
-  const all = useInstances({ config: parseKey(failure.key) }).data?.items ?? [];
+  const all = useInstances({ config: parseKey(failure.address) }).data?.items ?? [];
   // They have the published content again, and can have applied it.
   const refusing = (one: Instance): Instance[] => (one.refusal?.gray === name ? [{ ...one, state: "refused" }] : []);
   return (

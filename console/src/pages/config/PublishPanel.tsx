@@ -74,7 +74,7 @@ export function PublishPanel({
   const propose = async (title: string, description: string) => {
     if (!save) return;
     const revision = savedAs(sheet.current())?.revision ?? (await save());
-    const item = { key: formatKey(configKey), draft_revision: revision, if_match: origin.exists ? origin.revision : 0 };
+    const item = { address: formatKey(configKey), draft_revision: revision, if_match: origin.exists ? origin.revision : 0 };
     const { number } = await openRequest(title, description, [item]);
     void client.invalidateQueries({ queryKey: ["change-requests"] });
     await navigate({ to: "/changes/$number", params: { number: String(number) } });

@@ -61,7 +61,7 @@ export const draftQuery = (key: ConfigKey) => ({
     const { env: environment, app: application, cluster, name: prefix } = key;
     const query = { environment, application, cluster, prefix, limit: 1, min_revision: known };
     const { items } = await ask(api.GET("/v1/drafts", { params: { query } }));
-    return items.find((draft) => draft.key === formatKey(key)) ?? null;
+    return items.find((draft) => draft.address === formatKey(key)) ?? null;
   },
   meta: dependsOn(["config"], key),
 });

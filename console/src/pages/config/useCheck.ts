@@ -21,7 +21,7 @@ export function useCheck(key: ConfigKey, text: string, format: Format, isWanted:
     const stop = new AbortController();
     const timer = setTimeout(() => {
       void ask(
-        api.POST("/v1/check", { body: { key: formatKey(key), content: text, format }, signal: stop.signal }),
+        api.POST("/v1/check", { body: { address: formatKey(key), content: text, format }, signal: stop.signal }),
       ).then(
         ({ problems, plain_secrets: plainSecrets }) =>
           setAnswer({

@@ -23,13 +23,13 @@ export function useDraft(key: ConfigKey, sheet: Sheet, format: Format) {
       const text = sheet.current();
       const replaced = instead ?? sheet.draft?.revision ?? null;
       const {
-        key: name,
+        address: name,
         revision,
         base_version,
         md5,
       } = await saveDraft(key, { text, format, version: sheet.origin.version, draft: replaced });
       await noteDraft(client, key, {
-        key: name,
+        address: name,
         format,
         base_version,
         revision,

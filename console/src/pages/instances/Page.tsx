@@ -14,7 +14,7 @@ import { texts } from "./texts";
 
 const route = getRouteApi("/instances");
 
-const nameOf = ({ key }: Instance) => parseKey(key).name;
+const nameOf = ({ address }: Instance) => parseKey(address).name;
 
 function Summary({ instances, isAll }: { instances: readonly Instance[]; isAll: boolean }) {
   const t = useTexts(texts);

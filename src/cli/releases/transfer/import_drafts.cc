@@ -122,7 +122,7 @@ Result<> import_as_drafts(Session& session, const ImportOptions& options, const 
       digests.push_back({name, format, outcome->md5});
     }
     progress.advance();
-    saved.push_back({{"key", name}, {"new", draft.is_new}});
+    saved.push_back({{"address", name}, {"new", draft.is_new}});
     const std::string change = draft.is_new ? tr("new") : tr("changes");
     if (const auto source = source_names.find(draft.file->name); source != source_names.end()) {
       saved.back().as_object()["source"] = source->second;

@@ -25,7 +25,7 @@ TEST(ApolloConfigs, AreReadByInstancesWithTheAddressThatTheySend) {
     ASSERT_EQ(api.get("/apollo/dev/configs/shop/default/application?ip=" + ip).status, 200u);
   std::vector<std::string> addresses;
   for (const auto& item : native::json_body(api.get("/v1/instances")).at("items").as_array())
-    addresses.emplace_back(item.at("address").as_string());
+    addresses.emplace_back(item.at("ip").as_string());
   EXPECT_THAT(addresses, ElementsAre("10.0.0.5", "10.0.0.6", "10.0.0.7"));
 }
 
@@ -47,8 +47,8 @@ TEST(ApolloConfigs, AreMarkedInEachFormIfTheyMayBeStale) {
 TEST(ApolloConfigs, AreSentAgainWhenADeletionMakesAnotherOneOfTheSameRevisionEffective) {
   native::TestApi api{add_native_and_apollo_routes};
   const auto published = api.post("/v1/configs", R"({"configs": [
-    {"key": "dev/shop/default/application.yaml", "content": "a: all\n"},
-    {"key": "dev/shop/north/application.yaml", "content": "a: north\n"}]})");
+    {"address": "dev/shop/default/application.yaml", "content": "a: all\n"},
+    {"address": "dev/shop/north/application.yaml", "content": "a: north\n"}]})");
   ASSERT_EQ(published.status, 200u) << published.body();
   const std::string target = "/apollo/dev/configs/shop/north/application";
   const auto first = native::json_body(api.get(target));

@@ -83,7 +83,7 @@ Result<> check_foreign_drafts(const RequestContext& ctx, const PromotionResult& 
     const std::string time = format_timestamp(config.draft->time);
     return fail(
         errors::PromotionWouldReplaceDraft{.author = config.draft->author, .key = config.address.to_string(), .time = time},
-        boost::json::serialize(boost::json::object{{"key", config.address.to_string()},
+        boost::json::serialize(boost::json::object{{"address", config.address.to_string()},
                                                    {"revision", config.draft->revision},
                                                    {"author", config.draft->author},
                                                    {"time", time}}));

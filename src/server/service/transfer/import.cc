@@ -171,7 +171,7 @@ Error newer_change_error(const ImportFile& file) {
   if (!latest.comment.empty())
     error = std::move(error).with_advice(
         errors::ImportReleaseComment{.comment = escape_unprintable(latest.comment, kMaxQuotedCommentBytes)});
-  error.details_json = json::serialize(json::object{{"key", latest.address_text},
+  error.details_json = json::serialize(json::object{{"address", latest.address_text},
                                                {"revision", latest.revision},
                                                {"version", latest.number},
                                                {"deleted", latest.deleted},

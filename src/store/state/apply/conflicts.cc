@@ -23,14 +23,14 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
       "SELECT r.version, r.revision, r.deleted, r.author, r.comment, r.time FROM release r JOIN config c "
       "ON r.id = c.release WHERE c.key = ?",
       address);
-  if (!rows.next()) return {.message = errors::ChangeNone{}, .members = {{"key", address}, {"revision", 0}}};
+  if (!rows.next()) return {.message = errors::ChangeNone{}, .members = {{"address", address}, {"revision", 0}}};
   const std::string author = rows.get_string(3), comment = rows.get_string(4), time = format_timestamp(rows.get_timestamp(5));
   LocalizedMessage change = errors::ChangeDeleted{.author = author, .time = time};
   if (!rows.get_bool(2)) change = errors::ChangePublished{.author = author, .version = rows.get_uint(0), .time = time};
   if (!comment.empty())
     change = errors::ChangeWithComment{.change = change, .comment = escape_unprintable(comment, kMaxQuotedCommentBytes)};
   return {.message = std::move(change),
-          .members = {{"key", address},
+          .members = {{"address", address},
                       {"revision", rows.get_bool(2) ? 0 : rows.get_uint(1)},
                       {"version", rows.get_uint(0)},
                       {"deleted", rows.get_bool(2)},
@@ -82,7 +82,7 @@ Result<> check_draft_precondition(ApplyContext& context, const log::Precondition
                         : expected->must_exist()   ? revision != 0
                                             : expected->revision() == revision;
   if (satisfied) return {};
-  boost::json::object details{{"key", address}, {"revision", revision}};
+  boost::json::object details{{"address", address}, {"revision", revision}};
   if (expected != nullptr && !expected->must_exist()) details["expected"] = expected->revision();
   if (!draft) return fail(errors::ExpectedDraftMissing{.key = address}, to_json_string(details));
   const std::string time = format_timestamp(draft->saved_at);

@@ -54,7 +54,7 @@ std::unexpected<Error> gray_not_found_error(const std::string& address, const st
 Result<> check_gray_precondition(const log::Precondition& expected, const ConfigWithGray& gray_config, const std::string& name) {
   const Revision revision = gray_config.selected ? gray_config.selected->revision : 0;
   if (expected.must_exist() ? revision != 0 : expected.revision() == revision) return {};
-  const std::string details = to_json_string({{"key", gray_config.address}, {"revision", revision}});
+  const std::string details = to_json_string({{"address", gray_config.address}, {"revision", revision}});
   if (!gray_config.selected) return fail(errors::ExpectedGrayReleaseMissing{.key = gray_config.address, .name = name}, details);
   if (expected.revision() == 0) {
     return fail(errors::GrayReleaseExists{.key = gray_config.address, .name = name}, details);
@@ -96,7 +96,7 @@ Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const 
     return fail(
         errors::GrayBaseChanged{
             .key = address, .name = gray.name, .base_version = gray.base_release, .version = current.number},
-        to_json_string({{"key", address}, {"base_version", gray.base_release}, {"version", current.number}}));
+        to_json_string({{"address", address}, {"base_version", gray.base_release}, {"version", current.number}}));
   }
   return check_schemas_unchanged(context, address, std::max(schema_revision, gray.content_revision));
 }

@@ -45,7 +45,7 @@ std::optional<GrayRelease> find_running_rollout(ApplyContext& context, const std
 
 std::unexpected<Error> rollout_in_progress_error(const GrayRelease& running) {
   return fail(errors::RolloutInProgress{.key = running.address, .name = running.name},
-              to_json_string({{"rule", "steps"}, {"key", running.address}, {"rollout", running.name}}));
+              to_json_string({{"rule", "steps"}, {"address", running.address}, {"rollout", running.name}}));
 }
 
 // Why steps would show nothing; empty if they are needed.

@@ -89,7 +89,7 @@ export default function DeleteApplication({ app, close }: { app: string; close: 
   const deleted = shown?.dependents?.filter(({ effect }) => effect !== "kept") ?? [];
   const kept = shown?.dependents?.filter(({ effect }) => effect === "kept") ?? [];
   const warnings = [
-    ...(shown?.in_use ?? []).map(({ key, instances }) => t("in_use", { key, count: instances })),
+    ...(shown?.in_use ?? []).map(({ address: key, instances }) => t("in_use", { key, count: instances })),
     ...(shown?.may_have_more_instances ? [t("may_have_more")] : []),
   ];
   return (

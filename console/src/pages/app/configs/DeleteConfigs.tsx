@@ -36,7 +36,7 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
   );
   const needsRequest = from.some((environment) => rulesOf(environment, app).isBlocked);
   const chosen = from.flatMap(configsIn);
-  const configs = chosen.map(({ key, revision }) => ({ key, delete: true, if_match: revision }));
+  const configs = chosen.map(({ address, revision }) => ({ address, delete: true, if_match: revision }));
 
   const remove = useMutation({
     mutationFn: () =>
@@ -52,7 +52,7 @@ export default function DeleteConfigs({ app, rows, environments, close, done }: 
     },
   });
 
-  const names = chosen.map(({ key }) => parseKey(key).name).join(", ");
+  const names = chosen.map(({ address }) => parseKey(address).name).join(", ");
   const request = useMutation({
     mutationFn: () => openRequest(`${t("delete_title")}: ${names.slice(0, 60)}`, "", configs),
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),

@@ -21,9 +21,9 @@ import { texts } from "./changeTexts";
 
 function DraftDifference({ draft, config }: Drafted) {
   const t = useTexts(texts);
-  const key = parseKey(draft.key);
+  const key = parseKey(draft.address);
   const both = useQuery({
-    queryKey: ["draft and published", draft.key, draft.revision, config?.revision],
+    queryKey: ["draft and published", draft.address, draft.revision, config?.revision],
     queryFn: () => Promise.all([config ? readPublished(key) : null, readDraft(key)]),
     staleTime: Infinity,
     meta: { live: false },
@@ -44,7 +44,7 @@ function DraftDifference({ draft, config }: Drafted) {
 }
 
 // What was looked at: a draft that is saved again meanwhile is not ticked any more.
-const idOf = ({ draft, config }: Drafted) => `${draft.key}@${draft.revision}@${config?.revision ?? 0}`;
+const idOf = ({ draft, config }: Drafted) => `${draft.address}@${draft.revision}@${config?.revision ?? 0}`;
 
 // Several drafts become live together, in one revision, or none does; at once, or when others have approved it.
 export default function PublishDrafts({ items, close }: { items: Drafted[]; close: () => void }) {
@@ -54,24 +54,24 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
   const rulesOf = useRules();
   const followRollout = useFollowRollout();
   const mayOn = (permission: "publish" | "edit_draft", { draft }: Drafted) => {
-    const { env, app } = parseKey(draft.key);
+    const { env, app } = parseKey(draft.address);
     return may(permission, { environment: env, application: app });
   };
   const isAllowed = (item: Drafted) => mayOn("publish", item) || mayOn("edit_draft", item);
   // Drafts of a second environment are published only if the user selects them.
-  const isOneEnvironment = new Set(items.map(({ draft }) => parseKey(draft.key).env)).size === 1;
+  const isOneEnvironment = new Set(items.map(({ draft }) => parseKey(draft.address).env)).size === 1;
   const [ticked, setTicked] = useState<ReadonlySet<string>>(
     () => new Set(isOneEnvironment ? items.filter(isAllowed).map(idOf) : []),
   );
   const [comment, setComment] = useState("");
   const chosen = items.filter((item) => ticked.has(idOf(item)));
-  const targets = [...new Set(chosen.map(({ draft }) => parseKey(draft.key).env))];
+  const targets = [...new Set(chosen.map(({ draft }) => parseKey(draft.address).env))];
   const needsRequest = chosen.some((item) => {
-    const key = parseKey(item.draft.key);
+    const key = parseKey(item.draft.address);
     return !mayOn("publish", item) || rulesOf(key.env, key.app).isBlocked;
   });
   const configs = chosen.map(({ draft, config }) => ({
-    key: draft.key,
+    address: draft.address,
     draft_revision: draft.revision,
     if_match: config?.revision ?? 0,
   }));
@@ -85,7 +85,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
       close();
     },
   });
-  const names = chosen.map(({ draft }) => parseKey(draft.key).name).join(", ");
+  const names = chosen.map(({ draft }) => parseKey(draft.address).name).join(", ");
   const request = useMutation({
     mutationFn: () => openRequest(comment.trim() || names.slice(0, 100), "", configs),
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
@@ -102,9 +102,9 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
       <Stack gap="lg">
         {items.map((item) => {
           const { draft, config } = item;
-          const { env, cluster, name } = parseKey(draft.key);
+          const { env, cluster, name } = parseKey(draft.address);
           return (
-            <Box key={draft.key} component="section" aria-label={`${env} ${name}`}>
+            <Box key={draft.address} component="section" aria-label={`${env} ${name}`}>
               <Group gap="xs" mb={6} wrap="nowrap">
                 <Checkbox
                   checked={ticked.has(idOf(item))}
@@ -128,7 +128,7 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
             </Box>
           );
         })}
-        <StepsNotice environments={targets} apps={chosen.map(({ draft }) => parseKey(draft.key).app)} />
+        <StepsNotice environments={targets} apps={chosen.map(({ draft }) => parseKey(draft.address).app)} />
         {error && <Failure error={error} />}
         <Group
           justify="end"

@@ -56,8 +56,8 @@ export function toMatrix(
     if (!row) rows.set(id, (row = { cluster, name, cells: {} }));
     return (row.cells[env] ??= {});
   };
-  for (const config of configs) cellOf(config.key).config = config;
-  for (const draft of drafts) cellOf(draft.key).draft = draft;
+  for (const config of configs) cellOf(config.address).config = config;
+  for (const draft of drafts) cellOf(draft.address).draft = draft;
   for (const row of rows.values()) compareWithNext(row, environments, differs);
   return [...rows.values()].sort((a, b) => order.compare(a.name, b.name));
 }

@@ -23,11 +23,11 @@ import { root } from "../../../api/root";
 // A key that the config has, so that the pasted program prints a value. Secret configs are not read for this.
 function useKeyOf(config: Schemas["Config"] | undefined): string | undefined {
   const { data } = useQuery({
-    queryKey: ["first key", config?.key, config?.revision],
+    queryKey: ["first key", config?.address, config?.revision],
     queryFn:
       config && !config.secret
         ? async () => {
-            const text = await readPublished(parseKey(config.key));
+            const text = await readPublished(parseKey(config.address));
             const entries = await entriesOf(text?.content ?? "", config.format);
             return entries.find(({ key }) => /^[a-z][\w.-]*$/i.test(key))?.key ?? null;
           }

@@ -125,7 +125,7 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
           )}
           {instance && (
             <Fact name={t("instance")}>
-              {instance.seen ? t("seen", { name: `${instance.name} ${instance.address}`.trim() }) : t("not_seen")}
+              {instance.seen ? t("seen", { name: `${instance.name} ${instance.ip}`.trim() }) : t("not_seen")}
             </Fact>
           )}
           {similar.length > 0 && (

@@ -20,7 +20,7 @@ function GrayLink({ gray }: { gray: Gray }) {
   const step = t("step", { number: steps.findIndex(({ phase }) => phase === "present") + 1, all: steps.length });
   return (
     <a
-      href={`${configHref(parseKey(gray.key))}?tab=gray`}
+      href={`${configHref(parseKey(gray.address))}?tab=gray`}
       className={classes.chip}
       data-kind="gray"
       title={gray.problem}
@@ -72,7 +72,7 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
             )}
           </a>
         ) : layers[0] ? (
-          <a href={configHref(parseKey(layers[0].key))}>{t(fallback ? "default_config" : "shared_config")}</a>
+          <a href={configHref(parseKey(layers[0].address))}>{t(fallback ? "default_config" : "shared_config")}</a>
         ) : mayEdit ? (
           <a href={configHref(configKey)} aria-label={t("create_in", names)}>
             <IconPlus size={13} /> {t("create")}
@@ -93,9 +93,9 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
       </div>
       <div className={classes.status}>
         {layers
-          .flatMap(({ key }) => marks.get(key)?.grays ?? [])
+          .flatMap(({ address }) => marks.get(address)?.grays ?? [])
           .map((gray) => (
-            <GrayLink key={`${gray.key} ${gray.name}`} gray={gray} />
+            <GrayLink key={`${gray.address} ${gray.name}`} gray={gray} />
           ))}
         {marks.get(formatKey(configKey))?.requests.map((number) => (
           <a

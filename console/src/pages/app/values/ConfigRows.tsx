@@ -47,7 +47,7 @@ export function ConfigRows(props: Props) {
   const [limit, setLimit] = useState(firstKeys);
   const { name, places } = group;
   const contents = contentsOf(group);
-  const first = contents.find(({ key }) => parseKey(key).app === app) ?? contents[0];
+  const first = contents.find(({ address }) => parseKey(address).app === app) ?? contents[0];
   const columns = places.map((place, at) => {
     const configKey = { env: environments[at] ?? "", app, cluster, name };
     const format = (place.config ?? place.fallback ?? first)?.format ?? "text";
@@ -80,7 +80,7 @@ export function ConfigRows(props: Props) {
             <ActionIcon size={24} aria-expanded={isOpen} aria-label={t("keys_of", { name })} onClick={toggle}>
               {isOpen ? <IconChevronDown size={15} /> : <IconChevronRight size={15} />}
             </ActionIcon>
-            <a href={first && configHref(parseKey(first.key))} className="ellipsis" title={name}>
+            <a href={first && configHref(parseKey(first.address))} className="ellipsis" title={name}>
               {name}
             </a>
             {isSecret(group) && <IconLock size={14} role="img" aria-label={t("secret")} />}

@@ -18,7 +18,7 @@ export function filterOf({ text, only }: Filter, groups: readonly Group[], marks
   const isKind = (group: Group) => {
     const { places } = group;
     if (only === "drafts") return places.some(({ draft }) => draft);
-    if (only === "gray") return places.flatMap(layersOf).some(({ key }) => marks.get(key)?.grays.length);
+    if (only === "gray") return places.flatMap(layersOf).some(({ address }) => marks.get(address)?.grays.length);
     return !only || isMissing(group) || places.some(({ differs }) => differs);
   };
   const isRowOfKind = ({ differs, cells }: KeyRow) =>

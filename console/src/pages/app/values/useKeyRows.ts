@@ -25,7 +25,7 @@ type GraysOf = (config: Config) => Gray[];
 const isReadable = (one: Content) => hasKeys(one.format) && one.md5 !== "" && !("secret" in one && one.secret);
 
 async function read(content: Content): Promise<string> {
-  const path = parseKey(content.key);
+  const path = parseKey(content.address);
   noteRevision(content.revision);
   if ("version" in content) return (await releaseQuery(path, content.version).queryFn()).content;
   if (!("percent" in content)) return (await readDraft(path)).text;
@@ -40,7 +40,7 @@ const load = (client: QueryClient, content: Content): Promise<Values> =>
     queryKey: [
       "values",
       content.format,
-      "version" in content ? content.sha256 : [content.key, content.revision, content.md5],
+      "version" in content ? content.sha256 : [content.address, content.revision, content.md5],
     ],
     queryFn: async () => valuesOf(await read(content), content.format),
     staleTime: Infinity,
@@ -67,7 +67,7 @@ async function loadColumn(client: QueryClient, group: Group, place: Place, grays
   const drafts = place.draft && (own || !isSecret(group)) ? [place.draft] : [];
   const layers = await Promise.all(
     configs.slice(0, unread && configs.indexOf(unread)).map(async (config): Promise<Layer> => ({
-      config: config.key,
+      config: config.address,
       origin: config === place.config ? "own" : config === own ? "default" : "shared",
       values: await load(client, config),
       next: await loadNext(client, [...graysOf(config), ...(config === own ? drafts : [])]),
@@ -85,12 +85,12 @@ async function loadColumn(client: QueryClient, group: Group, place: Place, grays
 // By the name of the group. After a change, the previous rows stay until the new ones have loaded.
 export function useKeyRows(groups: readonly Group[], marks: ReadonlyMap<string, Marks>) {
   const may = useMay();
-  const graysOf: GraysOf = ({ key }) =>
+  const graysOf: GraysOf = ({ address: key }) =>
     may("read_draft", placeOfConfig(parseKey(key))) ? (marks.get(key)?.grays ?? []) : [];
   const stateOf = (place: Place) =>
     [layersOf(place), layersOf(place).flatMap(graysOf), place.siblings, place.draft ?? []]
       .flat()
-      .map(({ key, revision }) => `${key}@${revision}`);
+      .map(({ address, revision }) => `${address}@${revision}`);
   return useQuery({
     queryKey: ["key rows", groups.map(({ name, places }) => [name, places.map(stateOf)])],
     queryFn: async ({ client }) => {

@@ -24,8 +24,8 @@ export function useMarks(app: string, environments: readonly string[]): Readonly
       marks.set(key, found);
       return found;
     };
-    for (const gray of grays ?? []) of(gray.key).grays.push(gray);
-    for (const { number, configs } of requests ?? []) for (const { key } of configs) of(key).requests.push(number);
+    for (const gray of grays ?? []) of(gray.address).grays.push(gray);
+    for (const { number, configs } of requests ?? []) for (const { address: key } of configs) of(key).requests.push(number);
     return marks;
   }, [grays, requests]);
 }

@@ -64,11 +64,11 @@ export async function removeExample() {
   // First, and in one commit: if a rule of an environment refuses this, nothing has changed. It ends gray releases, too.
   const published = (await Promise.all(names.map((name) => configsQuery(name).queryFn()))).flat();
   if (published.length > 0) {
-    const configs = published.map(({ key }) => ({ key, delete: true }));
+    const configs = published.map(({ address }) => ({ address, delete: true }));
     await ask(api.POST("/v1/configs", { params: { query: { comment: "Remove the example" } }, body: { configs } }));
   }
   for (const { number, configs } of await openRequestsQuery.queryFn()) {
-    if (!configs.every(({ key }) => isOurs(key))) continue;
+    if (!configs.every(({ address }) => isOurs(address))) continue;
     const params = { path: { number } };
     await ask(api.POST("/v1/change-requests/{number}/reviews", { params, body: { verdict: "withdraw" } }));
   }
@@ -77,7 +77,7 @@ export async function removeExample() {
     await ask(api.DELETE("/v1/schemas/{env}/{app}/{cluster}/{name}", { params: { path: parseKey(pattern) } }));
   }
   for (const app of names) {
-    for (const { key } of await draftsQuery(app).queryFn()) {
+    for (const { address: key } of await draftsQuery(app).queryFn()) {
       const params = { path: parseKey(key), query: { force: true } };
       await ask(api.DELETE("/v1/drafts/{env}/{app}/{cluster}/{name}", { params }));
     }

@@ -9,7 +9,7 @@ export interface Step {
   method: string;
   path: string;
   query?: Record<string, string>;
-  body?: string | { description?: string; configs?: { key: string }[] };
+  body?: string | { description?: string; configs?: { address: string }[] };
 }
 
 export const steps = (JSON.parse(definition) as { steps: Step[] }).steps.filter((step) => !step.demo_only);
@@ -25,7 +25,7 @@ export const applications = new Map(
 );
 
 export const environments = [
-  ...new Set(steps.flatMap((step) => membersOf(step).configs ?? []).map(({ key }) => parseKey(key).env)),
+  ...new Set(steps.flatMap((step) => membersOf(step).configs ?? []).map(({ address }) => parseKey(address).env)),
 ];
 
 // The description tells it from an application of the user that has the same name.

@@ -15,7 +15,7 @@ export function GrayActions({ gray, withPromote = true }: { gray: Gray; withProm
   const t = useTexts(texts);
   const client = useQueryClient();
   const [asked, setAsked] = useState<"promote" | "abandon">();
-  const key = parseKey(gray.key);
+  const key = parseKey(gray.address);
   // Where steps are required, only a rollout that the leader has paused leaves the decision to a person.
   const { steps: required } = useRules()(key.env, inApplication(key));
   const mayPromote = !required || (isRollout(gray) && gray.held && Boolean(gray.problem));

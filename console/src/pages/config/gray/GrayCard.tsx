@@ -18,7 +18,7 @@ import { texts } from "./texts";
 function Changed({ gray, newest }: { gray: Gray; newest: Release }) {
   const t = useTexts(texts);
   const text = useQuery(grayTextQuery(gray));
-  const live = useQuery({ ...releaseQuery(parseKey(gray.key), newest.version), enabled: !newest.deleted });
+  const live = useQuery({ ...releaseQuery(parseKey(gray.address), newest.version), enabled: !newest.deleted });
   const failed = [text, live].find((query) => query.error);
   if (failed) return <Failure error={failed.error} retry={() => void failed.refetch()} />;
   if (text.data === undefined || (!newest.deleted && !live.data)) return <Skeleton h={80} />;
@@ -38,7 +38,7 @@ export function GrayCard({ gray, newest, mayChange }: { gray: Gray; newest: Rele
   const t = useTexts(texts);
   const [open, setOpen] = useState<"difference" | "form">();
   const [edited, setEdited] = useState(gray); // as it was when the form was opened: a newer one replaces no input
-  const key = parseKey(gray.key);
+  const key = parseKey(gray.address);
   const text = useQuery({ ...grayTextQuery(edited), enabled: open === "form" });
 
   return (

@@ -81,7 +81,7 @@ export default function GrayForm({ configKey, gray, text: given, format, close }
     mutationFn: () => {
       const content = typed.current();
       const title = comment.trim().slice(0, 200) || t("request_title", { name: configKey.name });
-      return openRequest(title, "", [{ key: formatKey(configKey), content, format, empty: content.trim() === "" }]);
+      return openRequest(title, "", [{ address: formatKey(configKey), content, format, empty: content.trim() === "" }]);
     },
     onSuccess: ({ number }) => navigate({ to: "/changes/$number", params: { number: String(number) } }),
   });

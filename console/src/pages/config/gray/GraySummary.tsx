@@ -41,7 +41,7 @@ export function GraySummary({ gray, title = gray.name }: { gray: Gray; title?: s
       <Group gap="xs" mb={4}>
         <Text fw={600}>{title}</Text>
         <Text size="sm">
-          <ConfigLink to={parseKey(gray.key)} tab="instances">
+          <ConfigLink to={parseKey(gray.address)} tab="instances">
             {t("show_instances")}
           </ConfigLink>
         </Text>

@@ -26,9 +26,9 @@ function usePreview(body: Schemas["PreviewedRule"]) {
     queryKey: ["instances", "preview", settled],
     queryFn: () => ask(api.POST("/v1/gray/preview", { body: JSON.parse(settled) as typeof body })),
     placeholderData: keepPreviousData,
-    refetchInterval: 5000 * body.keys.length,
+    refetchInterval: 5000 * body.configs.length,
     retry: false,
-    meta: dependsOn(["config"], ...body.keys.map(parseKey)),
+    meta: dependsOn(["config"], ...body.configs.map(parseKey)),
   });
 }
 
@@ -40,7 +40,7 @@ export function Selection({ rule, change, keys, group }: Subject & { rule: Rule;
   const chosenByNode = steps?.instances ?? 0;
   const { percent, ...audience } = toRule(rule);
   const first = chosenByNode > 0 || rule.members.length > 0 ? undefined : (steps?.percents?.[0] ?? 100);
-  const { data, error } = usePreview({ keys, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
+  const { data, error } = usePreview({ configs: keys, group, name: rule.name.trim(), percent: percent ?? first, ...audience });
   const warn = (text: string) => (
     <Alert color="yellow" py="xs" icon={<IconAlertTriangle />} role="status">
       {text}
@@ -56,7 +56,7 @@ export function Selection({ rule, change, keys, group }: Subject & { rule: Rule;
       : items.filter(({ selected }) => selected).length;
   const numbers = { number: reached, count: items.length };
   const found = items
-    .filter(({ name, address }) => `${name} ${address}`.toLowerCase().includes(filter.trim().toLowerCase()))
+    .filter(({ name, ip: address }) => `${name} ${address}`.toLowerCase().includes(filter.trim().toLowerCase()))
     // In a long list the selected ones would be out of sight.
     .sort((a, b) => (items.length > mostRows && +b.selected - +a.selected) || collator.compare(a.name, b.name));
   const toggle = (name: string) => {
@@ -88,7 +88,7 @@ export function Selection({ rule, change, keys, group }: Subject & { rule: Rule;
       {found.length > 0 && (
         <Paper withBorder>
           <ScrollArea.Autosize mah={176} type="auto" scrollbars="y">
-            {found.slice(0, mostRows).map(({ name, address, selected }) => (
+            {found.slice(0, mostRows).map(({ name, ip: address, selected }) => (
               <Group key={`${name} ${address}`} gap="xs" px="xs" h={30} wrap="nowrap">
                 <Checkbox
                   size="xs"

@@ -20,7 +20,7 @@ function Checked({ checked: { checked, unsatisfied, configs } }: { checked: Save
     <Alert color={unsatisfied > 0 ? "yellow" : "teal"} role="status" py="xs">
       {unsatisfied > 0 ? t("unsatisfied", { count: unsatisfied }) : t("checked", { count: checked })}
       <List size="sm" mt={configs.length > 0 ? 6 : 0}>
-        {configs.map(({ key, problems }) => (
+        {configs.map(({ address: key, problems }) => (
           <List.Item key={key}>
             <ConfigLink to={parseKey(key)} line={problems[0]?.line}>
               {key}

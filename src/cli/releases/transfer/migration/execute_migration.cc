@@ -115,7 +115,7 @@ class Migrator {
     for (const auto& [name, environment] : environments_) {
       for (const importers::SourceConfig& config : environment.source.configs) {
         table.add_row({config.source_name, environment.target_address(config).to_string()});
-        configs.push_back({{"source", config.source_name}, {"key", environment.target_address(config).to_string()}});
+        configs.push_back({{"source", config.source_name}, {"address", environment.target_address(config).to_string()}});
       }
     }
     boost::json::object json = context_.report.to_json();

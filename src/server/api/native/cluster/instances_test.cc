@@ -16,7 +16,7 @@ TEST(Instances, ReturnTheVersionOfEachClient) {
   constexpr auto kKey = "/v1/configs/dev/shop/default/a.yaml";
   api.put(kKey, "a: 1\n");
   api.get(kKey, {{"User-Agent", "shop/1"}, {"X-Config-Instance", "shop-1"}});
-  auto instance = instances(api, "?key=dev/shop/default/a.yaml").at(0).as_object();
+  auto instance = instances(api, "?address=dev/shop/default/a.yaml").at(0).as_object();
   EXPECT_EQ(instance.at("client").as_string(), "shop/1");
   EXPECT_EQ(instance.at("protocol").as_string(), "config-center");
   EXPECT_EQ(instance.at("version").as_int64(), 1);
@@ -58,10 +58,10 @@ TEST(Instances, AreListedInPages) {
   EXPECT_EQ(first.at("items").as_array().size(), 2u);
   const auto rest = json_body(api.get("/v1/instances?limit=2&cursor=" + std::string(first.at("next").as_string())));
   ASSERT_EQ(rest.at("items").as_array().size(), 1u);
-  EXPECT_EQ(rest.at("items").at(0).at("key").as_string(), "dev/shop/default/c");
+  EXPECT_EQ(rest.at("items").at(0).at("address").as_string(), "dev/shop/default/c");
   EXPECT_FALSE(rest.contains("next"));
   EXPECT_THAT(std::string(api.get("/v1/instances?cursor=*").body()), HasSubstr("cursor"));
-  EXPECT_THAT(std::string(api.get("/v1/instances?key=a&prefix=b").body()), HasSubstr(R"("reason":"key_with_prefix")"));
+  EXPECT_THAT(std::string(api.get("/v1/instances?address=a&prefix=b").body()), HasSubstr(R"("reason":"key_with_prefix")"));
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ class Check : public testing::Test {
     return json_body(response);
   }
   static std::string make_body(const std::string& name, const std::string& content, const std::string& format = "") {
-    boost::json::object body{{"key", "dev/shop/default/" + name}, {"content", content}};
+    boost::json::object body{{"address", "dev/shop/default/" + name}, {"content", content}};
     if (!format.empty()) body["format"] = format;
     return boost::json::serialize(body);
   }
@@ -91,8 +91,8 @@ TEST_F(Check, RequiresPermissionToEditDrafts) {
 }
 
 TEST_F(Check, RejectsInvalidRequests) {
-  for (const char* body : {"", "{}", R"({"key":"a","content":"x"})", R"({"key":"dev/a/b/c","content":1})",
-                           R"({"key":"dev/a/b/c","format":"yml"})", R"({"key":"dev/a/b/c","save":true})"})
+  for (const char* body : {"", "{}", R"({"address":"a","content":"x"})", R"({"address":"dev/a/b/c","content":1})",
+                           R"({"address":"dev/a/b/c","format":"yml"})", R"({"address":"dev/a/b/c","save":true})"})
     EXPECT_EQ(api.post("/v1/check", body).status, 400u) << body;
 }
 

@@ -25,9 +25,9 @@ TEST(Transaction, PublishesAndDeletesInOneCommit) {
   TestApi api;
   api.put("/v1/configs/dev/shop/default/old.txt", "x");
   const auto response = api.post("/v1/configs?comment=move", R"({"configs": [
-    {"key": "dev/shop/default/a.yaml", "content": "a: 1\n"},
-    {"key": "dev/pay/default/b", "content": "{}", "format": "json"},
-    {"key": "dev/shop/default/old.txt", "delete": true}]})");
+    {"address": "dev/shop/default/a.yaml", "content": "a: 1\n"},
+    {"address": "dev/pay/default/b", "content": "{}", "format": "json"},
+    {"address": "dev/shop/default/old.txt", "delete": true}]})");
   ASSERT_EQ(response.status, 200u) << response.body();
   const auto published = json_body(response).at("published").as_array();
   ASSERT_EQ(published.size(), 3u);
@@ -45,7 +45,7 @@ TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
   const Revision first = commit_revision(api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n"));
   api.put("/v1/configs/dev/shop/default/a.yaml", "a: 2\n");
   const auto others = [&](const std::string& last) {
-    return R"({"configs": [{"key": "dev/shop/default/new.txt", "content": "x"}, )" + last + "]}";
+    return R"({"configs": [{"address": "dev/shop/default/new.txt", "content": "x"}, )" + last + "]}";
   };
   struct Case {
     std::string last;
@@ -53,19 +53,19 @@ TEST(Transaction, ChangesNothingIfOneChangeIsInvalid) {
     std::string message;
   };
   const Case cases[] = {
-      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": )" + std::to_string(first) + "}", 412,
+      {R"({"address": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": )" + std::to_string(first) + "}", 412,
        "dev/shop/default/a.yaml"},
-      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": 0})", 412, "dev/shop/default/a.yaml"},
-      {R"({"key": "dev/shop/default/a.yaml", "content": "a: [\n"})", 400, "a.yaml"},
-      {R"({"key": "dev/shop/default/a.yaml", "content": ""})", 400, "empty"},
-      {R"({"key": "dev/shop/default/new.txt", "content": "y"})", 400,
+      {R"({"address": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": 0})", 412, "dev/shop/default/a.yaml"},
+      {R"({"address": "dev/shop/default/a.yaml", "content": "a: [\n"})", 400, "a.yaml"},
+      {R"({"address": "dev/shop/default/a.yaml", "content": ""})", 400, "empty"},
+      {R"({"address": "dev/shop/default/new.txt", "content": "y"})", 400,
        "configs[1]: dev/shop/default/new.txt appears twice"},
-      {R"({"key": "dev/shop/default/a.yaml"})", 400, R"("reason":"write_of_no_single_kind")"},
-      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": "x"})", 400,
+      {R"({"address": "dev/shop/default/a.yaml"})", 400, R"("reason":"write_of_no_single_kind")"},
+      {R"({"address": "dev/shop/default/a.yaml", "content": "a: 3\n", "if_match": "x"})", 400,
        R"("reason":"write_if_match_invalid")"},
-      {R"({"key": "dev/shop/default/a.yaml", "content": "a: 3\n", "comment": "x"})", 400,
+      {R"({"address": "dev/shop/default/a.yaml", "content": "a: 3\n", "comment": "x"})", 400,
        "unknown member \\\"comment\\\""},
-      {R"({"key": "nowhere/shop/default/a.yaml", "content": "a: 3\n"})", 404, "nowhere"},
+      {R"({"address": "nowhere/shop/default/a.yaml", "content": "a: 3\n"})", 404, "nowhere"},
   };
   for (const Case& test_case : cases) {
     const auto response = api.post(kConfigs, others(test_case.last));
@@ -82,7 +82,7 @@ class SeveralDrafts : public testing::Test {
   std::string save(const std::string& name, const std::string& content, const std::string& more = "") {
     const auto saved = api.put("/v1/drafts/dev/shop/default/" + name, content);
     EXPECT_EQ(saved.status, 200u) << saved.body();
-    return R"({"key": "dev/shop/default/)" + name + R"(", "draft_revision": )" +
+    return R"({"address": "dev/shop/default/)" + name + R"(", "draft_revision": )" +
            std::to_string(commit_revision(saved)) + more + "}";
   }
   http::Response publish(const std::vector<std::string>& items) {
@@ -96,7 +96,7 @@ class SeveralDrafts : public testing::Test {
 TEST_F(SeveralDrafts, ArePublishedInOneCommit) {
   api.put("/v1/configs/dev/shop/default/a.yaml", "a: 1\n");
   const auto response = publish(
-      {save("a.yaml", "a: 2\n"), save("b.json", "{}"), R"({"key": "dev/shop/default/c", "content": "beside them"})"});
+      {save("a.yaml", "a: 2\n"), save("b.json", "{}"), R"({"address": "dev/shop/default/c", "content": "beside them"})"});
   ASSERT_EQ(response.status, 200u) << response.body();
   for (const auto& config : json_body(response).at("published").as_array())
     EXPECT_EQ(config.at("revision").to_number<Revision>(), commit_revision(response));
@@ -134,13 +134,13 @@ TEST_F(SeveralDrafts, KeepTheirOwnContentAndFormat) {
   const std::string draft = save("a.yaml", "a: 1\n").substr(1);
   EXPECT_EQ(publish({R"({"content": "x", )" + draft}).status, 400u);
   EXPECT_EQ(publish({R"({"format": "text", )" + draft}).status, 400u);
-  EXPECT_EQ(publish({R"({"key": "dev/shop/default/none", "draft_revision": 1})"}).status, 404u);
+  EXPECT_EQ(publish({R"({"address": "dev/shop/default/none", "draft_revision": 1})"}).status, 404u);
 }
 
 TEST(Transaction, NeedsPermissionForEachConfig) {
   TestApi api;
   EXPECT_EQ(api.send(http::Method::post, kConfigs,
-                     R"({"configs": [{"key": "dev/shop/default/a.yaml", "content": "a: 1\n"}]})", {}, "")
+                     R"({"configs": [{"address": "dev/shop/default/a.yaml", "content": "a: 1\n"}]})", {}, "")
                 .status,
             401u);
   for (const auto* body : {"{}", R"({"configs": []})", R"({"configs": [1]})", "[]"})

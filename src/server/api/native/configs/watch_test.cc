@@ -100,12 +100,13 @@ TEST_F(Watch, ReportsThatAConfigNeverExisted) {
 TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
   const auto a = publish("a"), b = publish("b");
   publish("c");
-  const auto response = json_body(api.post("/v1/watch", R"({"items":[{"key":"dev/shop/default/b","revision":0},
-      {"key":"dev/shop/default/a"},{"key":"dev/shop/default/none","revision":7}]})"));
+  const auto response = json_body(api.post("/v1/watch", R"({"items":[{"address":"dev/shop/default/b","revision":0},
+      {"address":"dev/shop/default/a"},{"address":"dev/shop/default/none","revision":7}]})"));
   const auto& changes = response.at("changes").as_array();
   ASSERT_EQ(changes.size(), 2u);
   EXPECT_EQ(boost::json::serialize(changes[0]),
-            boost::json::serialize(boost::json::object{{"key", "dev/shop/default/a"},
+            boost::json::serialize(boost::json::object{{"address", "dev/shop/default/a"},
+                                                       {"key", "dev/shop/default/a"},
                                                        {"revision", std::stoull(a)},
                                                        {"version", 1},
                                                        {"format", "text"},
@@ -126,16 +127,16 @@ TEST_F(Watch, WaitsForTheFirstChangeOfSeveralConfigs) {
   publish("new");
   const auto response = json_body(watch->wait_for_result());
   ASSERT_EQ(response.at("changes").as_array().size(), 1u);
-  EXPECT_EQ(response.at("changes").as_array()[0].as_object().at("key").as_string(), "dev/shop/default/new");
+  EXPECT_EQ(response.at("changes").as_array()[0].as_object().at("address").as_string(), "dev/shop/default/new");
 }
 
 TEST_F(Watch, RejectsInvalidRequests) {
   for (const char* body :
-       {"", "[]", "{}", R"({"items":[]})", R"({"items":"all"})", R"({"items":[{}]})", R"({"items":[{"key":1}]})",
-        R"({"items":[{"key":"no-key"}]})", R"({"items":[{"key":"dev/a/b/c","prefix":"dev/"}]})",
-        R"({"items":[{"key":"dev/a/b/c","revision":"1"}]})", R"({"items":[{"key":"dev/a/b/c","revision":-1}]})",
-        R"({"items":[{"key":"dev/a/b/c","revision":1.5}]})", R"({"items":[{"key":"dev/a/b/c","revison":1}]})",
-        R"({"items":[{"key":"dev/a/b/c"}],"wait":"6m"})", R"({"items":[{"key":"dev/a/b/c"}],"later":1})"}) {
+       {"", "[]", "{}", R"({"items":[]})", R"({"items":"all"})", R"({"items":[{}]})", R"({"items":[{"address":1}]})",
+        R"({"items":[{"address":"no-key"}]})", R"({"items":[{"address":"dev/a/b/c","prefix":"dev/"}]})",
+        R"({"items":[{"address":"dev/a/b/c","revision":"1"}]})", R"({"items":[{"address":"dev/a/b/c","revision":-1}]})",
+        R"({"items":[{"address":"dev/a/b/c","revision":1.5}]})", R"({"items":[{"address":"dev/a/b/c","revison":1}]})",
+        R"({"items":[{"address":"dev/a/b/c"}],"wait":"6m"})", R"({"items":[{"address":"dev/a/b/c"}],"later":1})"}) {
     const auto response = api.post("/v1/watch", body);
     EXPECT_EQ(response.status, 400u) << body;
     EXPECT_EQ(error_code(response), "invalid_argument") << body;
@@ -152,7 +153,7 @@ TEST_F(Watch, StreamsEachChange) {
   auto stream = listen(response, reader);
   ASSERT_EQ(reader.chunks.size(), 1u);
   EXPECT_THAT(reader.chunks[0],
-              StartsWith("id: " + first + "\nevent: published\ndata: {\"key\":\"dev/shop/default/a\""));
+              StartsWith("id: " + first + "\nevent: published\ndata: {\"address\":\"dev/shop/default/a\""));
   EXPECT_THAT(reader.chunks[0], testing::EndsWith("}\n\n"));
   publish("b");
   const auto deleted = revision_in(api.send(Method::delete_, kWatched));

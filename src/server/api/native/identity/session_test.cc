@@ -117,7 +117,7 @@ TEST_F(SessionApi, AcceptsTheCookieOnEveryPathAmongOthers) {
   EXPECT_EQ(json_body(by_cookie(Method::get, "/v1/session", cookie)).at("user").at("name").as_string(), "ann");
   EXPECT_EQ(json_body(by_cookie(Method::get, "/v1/session?min_revision=1", cookie)).at("user").at("name").as_string(),
             "ann");
-  EXPECT_EQ(by_cookie(Method::post, "/v1/watch", cookie, R"({"items":[{"key":"dev/a/b/c"}]})").status, 200u);
+  EXPECT_EQ(by_cookie(Method::post, "/v1/watch", cookie, R"({"items":[{"address":"dev/a/b/c"}]})").status, 200u);
 }
 
 TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
