@@ -303,7 +303,7 @@ test("secret configs and their drafts are not requested, and encrypted values st
   assert.doesNotMatch(await page.content(), /hunter/);
   await change(page, "Edit pool in dev", "6");
   await submit(page);
-  const { content } = await node.ask<{ content: string }>("GET", `releases/${key}?version=2`);
+  const { content } = await node.ask<{ content: string }>("GET", `releases/${key}?release=2`);
   assert.equal(content, `password: ${sealed}\npool: 6\n`);
 });
 

@@ -49,7 +49,7 @@ Result<FetchedConfig> read_config(ServerPool& servers, const std::string& addres
   return FetchedConfig{.address = address,
                 .format = parse_format(response.header("X-Config-Format")).value_or(Format::text),
                 .revision = numeric_header(response, "X-Config-Revision"),
-                .release_number = numeric_header(response, "X-Config-Version"),
+                .release_number = numeric_header(response, "X-Config-Release"),
                 .is_secret = response.header("X-Config-Secret") == "true",
                 .content = std::move(response.body)};
 }

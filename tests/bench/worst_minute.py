@@ -220,7 +220,7 @@ def measure_history(folder, options):
     resident, current = node.resident(), sum(published.values())
     node.stop()
     stored = sum(file.stat().st_blocks * 512 for file in pathlib.Path(node.data).glob("state.db*"))
-    old = log_in(node.start(), checked=False).get(config("prod/app7/default/c3.properties"), query={"version": 5})
+    old = log_in(node.start(), checked=False).get(config("prod/app7/default/c3.properties"), query={"release": 5})
     assert old.text == document(7, 3, 4)
     node.stop()
 

@@ -56,7 +56,7 @@ def test_older_leader_leaves_a_migrated_archive_alone_and_loses_no_history(archi
         position = it.postgres.sql("SELECT * FROM config_center.position")
         it.goes_on()
         for number in it.group.nodes:  # The nodes keep only the last three releases, so this reads the archive.
-            assert it.group.client(number).read(KEY, version=1).text == "a: 1\n"
+            assert it.group.client(number).read(KEY, release=1).text == "a: 1\n"
         assert it.postgres.sql("SELECT * FROM config_center.position") == position
         it.postgres.sql("UPDATE config_center.migration SET version = version - 1")
     it.check()

@@ -69,7 +69,7 @@ def test_wrong_clock_is_corrected_and_reported(make_group):
         )
         group.client(number).publish(KEY, f"v: {count}\n")
         newest = group.client(number).items(releases(KEY))[0]
-        assert newest["version"] == count
+        assert newest["release"] == count
         assert abs(datetime.datetime.fromisoformat(newest["time"]) - utc(0)) < datetime.timedelta(hours=1)
         assert any("clock of this node differs" in record["message"] for record in group[number].records())
         group[number].set_clock(0)

@@ -52,7 +52,7 @@ def test_large_move_keeps_the_leader_and_continues_after_a_kill(make_group, tmp_
     print("memory of the nodes:", [each.resident() for each in group])
 
     configs = admin.items("/v1/configs", limit=1000)
-    assert [each["version"] for each in configs] == [RELEASES] * count
+    assert [each["release"] for each in configs] == [RELEASES] * count
     assert [each["author"] for each in admin.items(releases(configs[0]["address"]))] == ["apollo/apollo"] * RELEASES
     group.wait_one()
     assert (group.wait_leader(), group.term()) == (leader, term)

@@ -44,7 +44,7 @@ def test_follower_accepts_every_kind_of_change(make_group):
     follower.post("/v1/users/alice/grants", {"role": "viewer", "environment": "dev"}, expect=200)
     follower.put(f"/v1/drafts/{KEY}", b"draft", expect=(200, 201))
     follower.put(config(KEY), query={"from": "draft"}, expect=(200, 201))
-    assert follower.delete(config(KEY), expect=200).json()["version"] == 1
+    assert follower.delete(config(KEY), expect=200).json()["release"] == 1
     key = follower.post("/v1/keys", {"application": "shop", "environment": "dev"}, expect=201).json()
     group.wait_caught_up()  # logins at a node that does not know her yet would lock her out
     for number in group.nodes:

@@ -29,4 +29,4 @@ def test_next_leader_publishes_a_scheduled_change(make_group):
     group.wait_one()
     for number in group.nodes:
         history = group.client(number).items(f"/v1/releases/{KEY}")
-        assert [release["version"] for release in history] == [2, 1] and history[0]["author"] == "admin"
+        assert [release["release"] for release in history] == [2, 1] and history[0]["author"] == "admin"

@@ -74,7 +74,7 @@ def test_each_protocol_says_that_a_secret_is_not_served(group):
         for client in (Client(group[2], token, checked=False), Client(group[2], group.token, checked=False)):
             for path in (
                 config(key),
-                config(OTHER) + "?version=1" if key == OTHER else config(key) + "?consistency=strong",
+                config(OTHER) + "?release=1" if key == OTHER else config(key) + "?consistency=strong",
                 "/v1/kv/" + key,
                 f"/v1/kv/prod/{application}?recurse",
                 f"/apollo/prod/configs/{application}/default/application",

@@ -20,7 +20,7 @@ def test_every_node_accepts_the_token_until_its_key_is_revoked(make_group):
             each.publish(KEY, f"a: {number}\n")
         group.wait_one()
         streams = [each.events(config(KEY)) for each in pods]
-        assert all(stream.next()["data"]["version"] == 3 for stream in streams)
+        assert all(stream.next()["data"]["release"] == 3 for stream in streams)
         admin.delete(f"/v1/keys/{made['id']}", expect=200)
         assert all(stream.next() is None for stream in streams)
         for number in group.nodes:

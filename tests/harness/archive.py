@@ -26,7 +26,7 @@ def wait_until_forgotten(admin, version):
     """Waits until the node has deleted all releases up to this version."""
     for each in range(1, version + 1):
         wait_until(
-            lambda: admin.get(config(KEY), query={"version": each}, expect=200).headers["X-Config-Source"] != "node",
+            lambda: admin.get(config(KEY), query={"release": each}, expect=200).headers["X-Config-Source"] != "node",
             f"the node has forgotten version {each}",
         )
 

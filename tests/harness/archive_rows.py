@@ -106,7 +106,7 @@ class Rows:
             assert record["message"] == item.get("message", "") and record["count"] == item.get("count", 1)
 
 
-MEMBER_BY_COLUMN = {"key": "address"}
+MEMBER_BY_COLUMN = {"key": "address", "version": "release"}
 AUDIT_FIELDS = ("id", "time", "actor", "address", "request_id", "action", "target", "outcome", "revision")
 
 

@@ -61,7 +61,7 @@ class Answer:
 
     @property
     def version(self):
-        return int(self.headers["X-Config-Version"])
+        return int(self.headers["X-Config-Release"])
 
     @property
     def etag(self):

@@ -38,7 +38,8 @@ class Copy:
         expected = {}
         for item in admin.items("/v1/configs"):
             key = item["address"]
-            meta = {name: str(item[name]) for name in ("version", "revision", "format", "time", "author", "comment")}
+            meta = {name: str(item[name]) for name in ("revision", "format", "time", "author", "comment")}
+            meta["version"] = str(item["release"])
             if item["secret"]:
                 meta["secret"] = "true"
             else:

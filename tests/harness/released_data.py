@@ -19,6 +19,11 @@ RELEASE = RELEASES / "1.1.0"
 BACKUP = RELEASE / "backup.ccbackup"
 RENAMED_MEMBERS = {
     "key": "address",
+    "version": "release",
+    "base_version": "base_release",
+    "published_version": "published_release",
+    "left_version": "left_release",
+    "right_version": "right_release",
 }
 # Nothing happens because time has passed since the release.
 TIMELESS = {"backup_schedule_enabled": "false", "maintenance_schedule_enabled": "false", "history_audit": "36500d"}
@@ -48,7 +53,7 @@ def with_current_names(response):
 def load_recorded():
     recorded = json.loads((RELEASE / "recorded.json").read_text())
     recorded["answers"] = {
-        path: with_current_names(body) for path, body in recorded["answers"].items()
+        path.replace("?version=", "?release="): with_current_names(body) for path, body in recorded["answers"].items()
     }
     return recorded
 
@@ -172,7 +177,7 @@ def paths_to_record(admin):
         *(f"/v1/change-requests/{number}" for number in (1, 2, 3)),
         *map(config, keys),
         *map(releases, [*keys, DELETED]),
-        *(f"{config(key)}?version=1" for key in [*keys, DELETED]),
+        *(f"{config(key)}?release=1" for key in [*keys, DELETED]),
         "/v1/clusters?environment=prod&application=shop",
         draft("dev/shop/default/next.toml"),
         f"{config(GRAY)}?gray=beta",

@@ -317,7 +317,7 @@ def test_dns_rebinding_does_not_allow_anonymous_reads(make_node):
     admin.publish(key, b"x")
     ways = [
         config(key),
-        config(key) + "?version=1",
+        config(key) + "?release=1",
         "/v1/configs",
         "/v1/export/dev",
         "/v1/kv/" + key,

@@ -49,7 +49,7 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
 
     seen = read(zhang, request)
     assert "-a: 1" in seen["configs"][0]["diff"] and "+a: 2" in seen["configs"][0]["diff"]
-    assert seen["configs"][1]["published_version"] == 0
+    assert seen["configs"][1]["published_release"] == 0
     review(zhang, request, "comment", text="why 2?", address=guarded, line=1)
     publish(zhang, request, expect=403)
 
@@ -57,7 +57,7 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
     assert review(zhang, request).json()["approvals"] == [zhang.name]
     li.post(f"{REQUESTS}/{request['number']}/publish", {}, expect=403)
     done = publish(zhang, request).json()
-    assert {each["address"]: each["version"] for each in done["published"]} == {guarded: 3, other: 1}
+    assert {each["address"]: each["release"] for each in done["published"]} == {guarded: 3, other: 1}
     assert len({each["revision"] for each in done["published"]}) == 1, "one revision"
     assert admin.read(guarded).body == b"a: 2\n"
     newest = admin.items(releases(guarded))[0]
@@ -67,7 +67,7 @@ def test_another_user_reviews_a_change_before_it_is_published(admin, make_user, 
     closed = read(li, request)
     assert (
         closed["status"] == "published"
-        and closed["configs"][0]["version"] == 3
+        and closed["configs"][0]["release"] == 3
         and "content" not in closed["configs"][0]
     )
     assert [event["what"] for event in closed["events"]] == ["open", "comment", "approve", "publish"]

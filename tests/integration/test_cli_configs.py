@@ -23,12 +23,12 @@ def file(tmp_path):
 
 def test_publish_get_history_diff_rollback_delete(cli, key, file, tmp_path):
     first = cli.json("publish", key, "--file", file, "-m", "the first")
-    assert (first["address"], first["version"]) == (key, 1)
+    assert (first["address"], first["release"]) == (key, 1)
     assert cli("get", key).stdout == CONTENT
     file.write_text(CONTENT.replace("8080", "9090"))
     assert "release 2" in cli("publish", key, "-f", file, "-m", "another port").stdout
     history = cli.json("history", key)
-    assert [(r["version"], r["comment"]) for r in history] == [(2, "another port"), (1, "the first")]
+    assert [(r["release"], r["comment"]) for r in history] == [(2, "another port"), (1, "the first")]
     difference = cli("diff", key, "1..2").stdout
     assert "-  port: 8080" in difference and "+  port: 9090" in difference
     assert cli("get", key, "--release", "1").stdout == CONTENT

@@ -122,7 +122,7 @@ def test_new_files_follow_the_umask(cli, admin, key, app, tmp_path):
 def test_get_into_a_file_reports_it_as_json(cli, admin, key, tmp_path):
     admin.publish(key, b"a: 1\n")
     told = cli.json("get", key, "--output-file", tmp_path / "out")
-    assert told["to"] == str(tmp_path / "out") and told["version"] == 1 and "content" not in told
+    assert told["to"] == str(tmp_path / "out") and told["release"] == 1 and "content" not in told
     assert (tmp_path / "out").read_text() == "a: 1\n"
     assert cli.json("get", key, "--if-none-match", told["revision"]) == {"address": key, "changed": False}
 

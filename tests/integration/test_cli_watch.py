@@ -14,9 +14,9 @@ def test_prints_each_change(cli, admin, key):
     admin.publish(key, b"a: 1\n")
     watching = cli.start("watch", key, "--initial", "-o", "json")
     try:
-        assert json.loads(watching.stdout.readline())["version"] == 1
+        assert json.loads(watching.stdout.readline())["release"] == 1
         admin.publish(key, b"a: 2\n")
-        assert json.loads(watching.stdout.readline())["version"] == 2
+        assert json.loads(watching.stdout.readline())["release"] == 2
         admin.delete(config(key), expect=200)
         assert json.loads(watching.stdout.readline())["deleted"] is True
     finally:
@@ -109,11 +109,11 @@ def test_continues_after_a_restart_of_the_server(make_node, tmp_path):
     cli = Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)
     watching = cli.start("watch", key, "--initial", "-o", "json")
     try:
-        assert json.loads(watching.stdout.readline())["version"] == 1
+        assert json.loads(watching.stdout.readline())["release"] == 1
         node.kill()
         node.start()
         admin.publish(key, b"2")
-        assert json.loads(watching.stdout.readline())["version"] == 2
+        assert json.loads(watching.stdout.readline())["release"] == 2
     finally:
         watching.send_signal(signal.SIGINT)
         watching.communicate(timeout=30 * TIMEOUT_FACTOR)

@@ -96,13 +96,13 @@ def test_publish_returns_key_version_revision_and_checksums(admin, key):
     first = admin.put(config(key), b"a: 1\n", query={"comment": "the first"}, expect=201).json()
     assert first == {
         "address": key,
-        "version": 1,
+        "release": 1,
         "revision": first["revision"],
         "md5": hashlib.md5(b"a: 1\n").hexdigest(),
         "sha256": hashlib.sha256(b"a: 1\n").hexdigest(),
     }
     second = admin.put(config(key), b"a: 2\n", expect=200).json()
-    assert second["version"] == 2
+    assert second["release"] == 2
     assert second["revision"] > first["revision"]
     answer = admin.read(key)
     assert (answer.version, answer.revision, answer.etag) == (2, second["revision"], f'"{second["revision"]}"')
@@ -112,7 +112,7 @@ def test_head_returns_the_headers_of_get_without_a_body(admin, key):
     admin.publish(key, b"a: 1\n")
     whole, head = admin.read(key), admin.head(config(key), expect=200)
     assert head.body == b""
-    for name in ("Content-Length", "Content-Type", "ETag", "X-Config-Revision", "X-Config-Version", "X-Config-Md5"):
+    for name in ("Content-Length", "Content-Type", "ETag", "X-Config-Revision", "X-Config-Release", "X-Config-Md5"):
         assert head.headers[name] == whole.headers[name]
 
 
@@ -131,12 +131,12 @@ def test_every_version_remains_readable(admin, key):
     for number in range(1, 6):
         admin.publish(key, f"a: {number}\n")
     for number in range(1, 6):
-        answer = admin.read(key, version=number)
+        answer = admin.read(key, release=number)
         assert (answer.body, answer.version) == (f"a: {number}\n".encode(), number)
     for none_such in ("0", "6"):
-        assert admin.get(config(key), query={"version": none_such}, expect=404).error[0] == "not_found"
+        assert admin.get(config(key), query={"release": none_such}, expect=404).error[0] == "not_found"
     for nonsense in ("-1", "x", "", "99999999999999999999"):
-        assert admin.get(config(key), query={"version": nonsense}, expect=400).error[0] == "invalid_argument"
+        assert admin.get(config(key), query={"release": nonsense}, expect=400).error[0] == "invalid_argument"
 
 
 def test_unknown_configs_return_404(admin, app):
@@ -235,7 +235,7 @@ def test_repeated_request_returns_the_first_result(admin, key):
     assert again.headers["X-Config-Repeated"] == "true"
     assert again.json() == first.json()
     assert admin.read(key).version == 1
-    assert [r["version"] for r in admin.items(releases(key))] == [1]
+    assert [r["release"] for r in admin.items(releases(key))] == [1]
 
 
 def test_repeated_rejected_request_is_rejected_again(admin, key):
@@ -267,7 +267,7 @@ def test_error_contains_the_request_id(admin, app):
 def test_deleted_config_returns_404_with_an_explanation(admin, key):
     published = admin.publish(key, b"a: 1\n")
     deleted = admin.delete(config(key), query={"comment": "no longer needed"}, expect=200).json()
-    assert (deleted["address"], deleted["version"]) == (key, 1)
+    assert (deleted["address"], deleted["release"]) == (key, 1)
     assert deleted["revision"] > published["revision"]
     answer = admin.get(config(key), expect=404)
     assert answer.headers["X-Config-Deleted"] == "true"
@@ -279,7 +279,7 @@ def test_versions_continue_after_a_deletion(admin, key):
     admin.publish(key, b"a: 1\n")
     admin.publish(key, b"a: 2\n")
     admin.delete(config(key), expect=200)
-    assert admin.publish(key, b"a: 3\n")["version"] == 3
+    assert admin.publish(key, b"a: 3\n")["release"] == 3
     assert admin.read(key).body == b"a: 3\n"
 
 
@@ -444,7 +444,7 @@ def test_list_omits_content(admin, many):
         "default",
         "group1/03.yaml",
     )
-    assert (item["version"], item["revision"], item["size"], item["md5"]) == (
+    assert (item["release"], item["revision"], item["size"], item["md5"]) == (
         1,
         read.revision,
         len(read.body),

@@ -36,7 +36,7 @@ def test_draft_does_not_replace_a_newer_release(admin, colleague, key):
     assert details(refused)["author"] == colleague.name and details(refused)["comment"] == "hotfix"
     assert admin.read(key).body == b"size: 5\ntimeout: 7s\n"
 
-    assert admin.put(draft(key), b"size: 9\ntimeout: 7s\n", expect=200).json()["base_version"] == 2
+    assert admin.put(draft(key), b"size: 9\ntimeout: 7s\n", expect=200).json()["base_release"] == 2
     admin.put(config(key), query={"from": "draft"}, expect=200)
 
 
@@ -82,7 +82,7 @@ def test_unchanged_content_creates_no_release(admin, key):
     first = admin.put(config(key), b"a: 1\n", expect=201).json()
     again = admin.put(config(key), b"a: 1\n", expect=200).json()
     assert again == {**first, "unchanged": True}
-    assert admin.put(config(key), b"a: 1\n", query={"force": "true"}, expect=200).json()["version"] == 2
+    assert admin.put(config(key), b"a: 1\n", query={"force": "true"}, expect=200).json()["release"] == 2
 
 
 def test_rolls_back_all_changes_of_a_revision(admin, app):
@@ -91,7 +91,7 @@ def test_rolls_back_all_changes_of_a_revision(admin, app):
     files = {"default/old.yaml": "a: 2\n", "default/new.yaml": "b: 1\n"}
     imported = admin.post(f"/v1/import/dev/{app}", zipped(files), expect=200).json()
     changes = admin.get(f"/v1/revisions/{imported['revision']}", expect=200).json()["changes"]
-    assert {c["address"]: c["version_before"] for c in changes} == {old: 1, new: 0}
+    assert {c["address"]: c["previous_release"] for c in changes} == {old: 1, new: 0}
     admin.post(f"/v1/revisions/{imported['revision']}/rollback", expect=200)
     assert admin.read(old).body == b"a: 1\n"
     admin.get(config(new), expect=404)
@@ -152,7 +152,7 @@ def test_drafts_of_an_export_are_based_on_the_exported_versions(cli, admin, expo
     key, _, folder = exported
     (folder / "default/a.yaml").write_text("size: 9\n")
     cli("apply", folder, "--to", f"dev/{app}", "--draft")
-    assert admin.get(draft(key), expect=200).headers["X-Config-Base-Version"] == "1"
+    assert admin.get(draft(key), expect=200).headers["X-Config-Base-Release"] == "1"
     admin.put(config(key), query={"from": "draft"}, expect=412)
 
 

@@ -13,10 +13,10 @@ def test_draft_is_hidden_from_clients_until_published(admin, key):
     assert saved["address"] == key and saved["md5"] == hashlib.md5(b"a: 2\n").hexdigest()
     assert admin.read(key).body == b"a: 1\n"
     got = admin.get(draft(key), expect=200)
-    assert (got.body, got.headers["X-Config-Base-Version"], got.headers["X-Config-Format"]) == (b"a: 2\n", "1", "yaml")
+    assert (got.body, got.headers["X-Config-Base-Release"], got.headers["X-Config-Format"]) == (b"a: 2\n", "1", "yaml")
     assert got.etag == f'"{saved["revision"]}"'
     published = admin.put(config(key), query={"from": "draft", "comment": "from the draft"}, expect=200).json()
-    assert published["version"] == 2
+    assert published["release"] == 2
     assert admin.read(key).body == b"a: 2\n"
     admin.get(draft(key), expect=404)  # it has become the release
 
@@ -24,8 +24,8 @@ def test_draft_is_hidden_from_clients_until_published(admin, key):
 def test_draft_can_exist_before_the_first_release(admin, key, app):
     admin.put(draft(key), b"a: 1\n", expect=200)
     admin.get(config(key), expect=404)
-    assert admin.get(draft(key)).headers["X-Config-Base-Version"] == "0"
-    assert admin.put(config(key), query={"from": "draft"}, expect=201).json()["version"] == 1
+    assert admin.get(draft(key)).headers["X-Config-Base-Release"] == "0"
+    assert admin.put(config(key), query={"from": "draft"}, expect=201).json()["release"] == 1
 
 
 def test_head_of_a_draft(admin, key):
@@ -77,7 +77,7 @@ def test_list_omits_the_content_of_drafts(admin, app):
     items = admin.items("/v1/drafts", application=app)
     assert [i["address"] for i in items] == [f"dev/{app}/default/{n}" for n in ("a.yaml", "b.json", "c.txt")]
     assert [i["format"] for i in items] == ["yaml", "json", "text"]
-    assert {(i["author"], i["size"], i["base_version"]) for i in items} == {("admin", 2, 0)}
+    assert {(i["author"], i["size"], i["base_release"]) for i in items} == {("admin", 2, 0)}
     assert len(admin.items("/v1/drafts", application=app, prefix="b", limit=1)) == 1
 
 
@@ -89,7 +89,7 @@ def test_history_shows_author_time_and_comment_latest_first(admin, key):
         admin.publish(key, f"a: {number}\n", comment=f"change {number}")
     admin.delete(config(key), query={"comment": "away"}, expect=200)
     history = admin.items(releases(key))
-    assert [(r["version"], r["deleted"], r["comment"]) for r in history] == [
+    assert [(r["release"], r["deleted"], r["comment"]) for r in history] == [
         (3, True, "away"),
         (3, False, "change 3"),
         (2, False, "change 2"),
@@ -106,15 +106,15 @@ def test_history_shows_author_time_and_comment_latest_first(admin, key):
 def test_history_is_paged(admin, key):
     for number in range(12):
         admin.publish(key, f"a: {number}\n")
-    assert [r["version"] for r in admin.items(releases(key), limit=5)] == list(range(12, 0, -1))
+    assert [r["release"] for r in admin.items(releases(key), limit=5)] == list(range(12, 0, -1))
 
 
 def test_one_release_with_its_content(admin, key):
     admin.publish(key, "a: 中\n")
     admin.publish(key, "a: 2\n")
-    release = admin.get(releases(key), query={"version": 1}, expect=200).json()
-    assert (release["version"], release["content"]) == (1, "a: 中\n")
-    admin.get(releases(key), query={"version": 3}, expect=404)
+    release = admin.get(releases(key), query={"release": 1}, expect=200).json()
+    assert (release["release"], release["content"]) == (1, "a: 中\n")
+    admin.get(releases(key), query={"release": 3}, expect=404)
 
 
 def test_history_of_an_unknown_config_returns_404(admin, key):
@@ -192,7 +192,7 @@ def test_rollback_creates_a_new_release_with_the_old_content(admin, key):
     for number in range(1, 4):
         admin.publish(key, f"a: {number}\n")
     outcome = admin.post(releases(key), query={"rollback": 1, "comment": "3 was wrong"}, expect=200).json()
-    assert outcome["version"] == 4
+    assert outcome["release"] == 4
     assert outcome["sha256"] == hashlib.sha256(b"a: 1\n").hexdigest()
     assert admin.read(key).body == b"a: 1\n"
     newest = admin.items(releases(key))[0]
@@ -203,7 +203,7 @@ def test_rollback_restores_a_deleted_config(admin, key):
     admin.publish(key, b"a: 1\n")
     admin.delete(config(key), expect=200)
     outcome = admin.post(releases(key), query={"rollback": 1}, expect=(200, 201)).json()
-    assert outcome["version"] == 2
+    assert outcome["release"] == 2
     assert admin.read(key).body == b"a: 1\n"
 
 

@@ -20,7 +20,7 @@ def explain(client, place, key, **query):
 def blame(client, key, **query):
     """For each line the version that changed it, or why that is unknown."""
     found = client.get(f"/v1/blame/{key}", query=query, expect=200).json()
-    names = [change.get("unknown", change["version"]) for change in found["changes"]]
+    names = [change.get("unknown", change["release"]) for change in found["changes"]]
     return [names[lines["change"]] for lines in found["lines"] for _ in range(lines["count"])]
 
 
@@ -71,8 +71,8 @@ def test_names_the_source_and_what_it_overrides(admin, cli, env, app, place, key
     admin.publish(north, b"# moved\nother: 1\npool:\n    size: 3 # keep small\n")
 
     found = explain(admin, f"{env}/{app}/north", "pool.size", profiles="eu")
-    assert found["source"] == {"config": north, "line": 4, "version": 3, "value": "3"}
-    assert (found["changed"]["version"], found["changed"]["author"], found["previous"]) == (2, "admin", "10")
+    assert found["source"] == {"config": north, "line": 4, "release": 3, "value": "3"}
+    assert (found["changed"]["release"], found["changed"]["author"], found["previous"]) == (2, "admin", "10")
     assert overridden(found) == [
         (key, 3, "20", "priority"),
         (shared, 2, "50", "priority"),
@@ -162,7 +162,7 @@ def test_gray_release_while_it_runs_and_after_its_promotion(admin, make_user, pl
 
     admin.post(f"/v1/gray/{key}", query={"gray": "canary"}, expect=200)
     changed = explain(admin, place, "a")["changed"]
-    assert (changed["version"], changed["author"], changed["draft_author"]) == (2, "admin", li.name)
+    assert (changed["release"], changed["author"], changed["draft_author"]) == (2, "admin", li.name)
 
 
 def test_change_request_and_rollbacks(admin, make_user, env, place, key):
@@ -178,8 +178,8 @@ def test_change_request_and_rollbacks(admin, make_user, env, place, key):
     for version in (1, 2, 1, 4):
         admin.post(releases(key), query={"rollback": version}, expect=200)
     found = explain(admin, place, "a")
-    assert (found["changed"]["version"], found["changed"]["rolled_back_from"]) == (6, 4)
-    assert (found["origin"]["version"], found["origin"]["change_request"]) == (2, request["number"])
+    assert (found["changed"]["release"], found["changed"]["rolled_back_from"]) == (6, 4)
+    assert (found["origin"]["release"], found["origin"]["change_request"]) == (2, request["number"])
 
 
 def test_blame_follows_values_and_compares_other_lines_as_text(admin, cli, place, key):
@@ -187,7 +187,7 @@ def test_blame_follows_values_and_compares_other_lines_as_text(admin, cli, place
     admin.publish(key, b"# one\na: 1\nb: 2\n")
     admin.publish(key, b"# one\n# two\nb: 2  # why\na: 1\n---\nspring.config.activate.on-profile: eu\na: 1")
     assert blame(admin, key) == [1, 3, 2, 1, 3, 3, 3]
-    assert blame(admin, key, version=2) == [1, 1, 2]
+    assert blame(admin, key, release=2) == [1, 1, 2]
     assert "b: 2  # why" in cli("explain", key).stdout.splitlines()[3]
 
     admin.delete(config(key), expect=200)
@@ -218,7 +218,7 @@ def test_deleted_history_is_said_and_not_guessed(make_node):
         admin.publish(key, f"old: 1\nnew: {number}\n".encode())
     wait_until(lambda: len(admin.items(releases(key))) == 2, "old releases are deleted")
     changed = explain(admin, "dev/shop/default", "old")["changed"]
-    assert (changed["unknown"], changed["version"], changed.get("author")) == ("history_deleted", 4, None)
+    assert (changed["unknown"], changed["release"], changed.get("author")) == ("history_deleted", 4, None)
     assert blame(admin, key) == ["history_deleted", 5]
 
 
@@ -248,7 +248,7 @@ def test_nothing_depends_on_what_the_caller_may_not_see(admin, make_user, env, a
     admin.publish(secret, b"a: hunter2\nc: 1\n", secret="false")
     assert blame(viewer, secret) == ["history_secret"] * 2, "it would tell what the secret release had"
     assert blame(admin, secret) == [2, 3]
-    viewer.get(f"/v1/blame/{secret}", query={"version": 2}, expect=403)
+    viewer.get(f"/v1/blame/{secret}", query={"release": 2}, expect=403)
 
 
 def test_secret_values_are_shown_only_on_request_and_audited(admin, cli, make_user, place, key):

@@ -249,7 +249,7 @@ def test_a_stopped_rollout_does_not_start_again_and_a_finished_one_has_its_sourc
     assert has_reason(job.apply("pool: 0\nb: 1\n", "--no-wait", expect=1), "pipeline_rollout_stopped", author="admin")
     job.rules(steps={"percents": [100], "every": "1s"})
     job.apply("pool: 10\n")
-    assert (job.newest()["version"], job.newest()["source"]) == (2, SOURCE)
+    assert (job.newest()["release"], job.newest()["source"]) == (2, SOURCE)
 
 
 def test_a_request_stays_sent_back_and_its_release_has_the_source(make_node, tmp_path):

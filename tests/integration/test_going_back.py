@@ -149,7 +149,7 @@ def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user
     assert cli("get", key, "--encrypted").stdout == f"pool: 5\npassword: {sealed}\napi-token: second-token\n"
 
     admin.publish(key, b"password: a-guess\n", secret="true", force="true")
-    assert "old_passwords" not in preview(make_user("publisher"), place=key, version=1)
+    assert "old_passwords" not in preview(make_user("publisher"), place=key, release=1)
 
 
 # The name of a config, and its content with a place for a password and for another value.
@@ -178,10 +178,10 @@ def test_finds_and_keeps_a_password_wherever_it_is(admin, app, name, text):
     key = f"dev/{app}/default/{name}"
     for password, other in (("hunter2old", "good"), ("s3cr3tnew", "good"), ("s3cr3tnew", "fine"), ("s3cr3tnew", "bad")):
         admin.publish(key, content(password, other))
-    assert "old_passwords" not in preview(admin, place=key, version=3)
-    [warning] = preview(admin, place=key, version=1)["old_passwords"]
+    assert "old_passwords" not in preview(admin, place=key, release=3)
+    [warning] = preview(admin, place=key, release=1)["old_passwords"]
     assert "hunter2old" not in str(warning)
-    admin.post("/v1/rollback", query={"place": key, "version": 1, "keep_passwords": "true"}, expect=200)
+    admin.post("/v1/rollback", query={"place": key, "release": 1, "keep_passwords": "true"}, expect=200)
     assert admin.read(key).body.replace(b'"', b"") == content("s3cr3tnew", "good").replace(b'"', b"")
 
 
@@ -189,10 +189,10 @@ def test_names_the_passwords_that_it_cannot_keep(admin, app):
     key = f"dev/{app}/default/a.xml"
     admin.publish(key, b"<a><password>first-old</password><password>second-old</password></a>")
     admin.publish(key, b"<a><password>the-new-one</password></a>")
-    assert has_reason(preview(admin, place=key, version=1)["old_passwords"][0], "rollback_password_ambiguous")
-    admin.post("/v1/rollback", query={"place": key, "version": 1, "keep_passwords": "true"}, expect=412)
+    assert has_reason(preview(admin, place=key, release=1)["old_passwords"][0], "rollback_password_ambiguous")
+    admin.post("/v1/rollback", query={"place": key, "release": 1, "keep_passwords": "true"}, expect=412)
     admin.publish(key, b"<a/>")
-    assert preview(admin, place=key, version=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
+    assert preview(admin, place=key, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
 
 
 def test_a_change_request_abandons_the_same_gray_releases(admin, cli, app):
@@ -222,7 +222,7 @@ def test_keeping_the_passwords_confirms_no_guess(admin, make_user, key, guess):
     admin.publish(key, b"password: the-real-one\n", secret="true")
     publisher = make_user("publisher")
     publisher.publish(key, f'{{"password": "{guess}"}}'.encode(), format="json")
-    query = {"place": key, "version": 1, "keep_passwords": "true"}
+    query = {"place": key, "release": 1, "keep_passwords": "true"}
     publisher.get("/v1/rollback", query=query, expect=403)
     admin.get("/v1/rollback", query=query, expect=200)
 

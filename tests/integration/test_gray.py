@@ -276,7 +276,7 @@ def test_promotion_does_not_revert_a_later_publish(admin, key):
     start(admin, key)
     admin.publish(key, b"color=main\nfix=1\n")
     refused = admin.post(gray(key), query={"gray": "canary"}, expect=412)
-    assert "release 1" in refused.text and refused.json()["error"]["details"]["version"] == 2
+    assert "release 1" in refused.text and refused.json()["error"]["details"]["release"] == 2
     assert admin.read(key).body == b"color=main\nfix=1\n"
     admin.put(gray(key), {"content": "color=gray\nfix=1\n"}, query={"gray": "canary"}, expect=200)
     admin.post(gray(key), query={"gray": "canary"}, expect=200)
@@ -288,7 +288,7 @@ def test_promotion_changes_nothing_for_instances_that_had_it(admin, instance, ke
     have = sorted(who_has(instance, addresses=ADDRESSES[:20]))
     before = instance.at(have[0]).get(config(key))
     released = admin.post(gray(key), query={"gray": "canary", "comment": "no errors"}, expect=200).json()
-    assert released["version"] == 2
+    assert released["release"] == 2
     assert admin.read(key).body == GRAY
     after = instance.at(have[0]).get(config(key))
     assert (after.etag, after.revision, after.body) == (before.etag, before.revision, GRAY)
@@ -503,7 +503,7 @@ def test_an_instance_has_the_new_version_of_a_promoted_gray_release_without_aski
     getattr(admin, method)(gray(key), query={"gray": "canary"}, expect=200)
     for path in ("/v1/instances", "/v1/instances/counts"):
         [item] = admin.get(path, query={"address": key}, expect=200).json()["items"]
-        assert (item["version"], item["gray"]) == held
+        assert (item["release"], item["gray"]) == held
 
 
 def test_automatic_steps_stop_on_errors(admin, instance, key, guard):

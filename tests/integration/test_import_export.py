@@ -42,7 +42,7 @@ def test_import_skips_unchanged_configs(admin, app):
     changed = {**FILES, "default/application.yaml": b"a: 9\n"}
     second = admin.post(f"/v1/import/dev/{app}", zipped(changed), expect=200).json()
     by_key = {p["address"]: p for p in second["published"]}
-    assert by_key[f"dev/{app}/default/application.yaml"]["version"] == 2
+    assert by_key[f"dev/{app}/default/application.yaml"]["release"] == 2
     unchanged = [p for p in second["published"] if p.get("unchanged")]
     assert len(unchanged) == len(FILES) - 1
     assert admin.read(f"dev/{app}/beijing/application.yaml").revision == first["revision"]

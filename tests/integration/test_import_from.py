@@ -382,7 +382,7 @@ def test_a_namespace_that_was_never_created_comes_with_history_and_description(c
         old.publish("unlisted/G/a", "2", by="li", desc="ask Li")
         cli("apply", old.url, "--to", environment, "--from", "nacos", "--source-environment", "unlisted")
     [config] = cli.json("list", environment)
-    assert (config["version"], config["author"], config["comment"]) == (2, "nacos/li", "ask Li")
+    assert (config["release"], config["author"], config["comment"]) == (2, "nacos/li", "ask Li")
 
 
 def test_export_of_nacos_keeps_descriptions_and_names_with_a_dot(cli, environment, tmp_path):

@@ -113,7 +113,7 @@ def program(node, admin, key):
 @pytest.mark.parametrize("wait", Program.WAITS, ids=lambda each: each.__name__)
 def test_waiter_runs_with_the_release_that_it_names_and_is_lost_if_it_starts_again_and_again(program, wait):
     connection = wait(program)
-    wait_until(lambda: program.shows("version", "state") == [(1, "running")], "it is listed")
+    wait_until(lambda: program.shows("release", "state") == [(1, "running")], "it is listed")
     address = program.listed()[0]["ip"]
 
     def start_again():
@@ -164,7 +164,7 @@ def test_only_the_first_to_try_a_gray_release_must_ask_again_soon(admin, program
 )
 def test_reader_is_listed_in_an_unknown_state(program, target):
     program.read(target.format(program.app))
-    assert program.shows("version", "state") == [(1, "unknown")]
+    assert program.shows("release", "state") == [(1, "unknown")]
 
 
 def test_pipeline_is_no_instance(node, admin, program, tmp_path):
@@ -174,7 +174,7 @@ def test_pipeline_is_no_instance(node, admin, program, tmp_path):
     program.read(f"/v1/kv/{program.key}", X_Config_Instance="")
     assert program.listed() == []
     program.read(f"/v1/kv/{program.key}?index=1&wait=60s", X_Config_Instance="")
-    assert program.shows("protocol", "version") == [("consul", 1)], "a program that waits is one"
+    assert program.shows("protocol", "release") == [("consul", 1)], "a program that waits is one"
 
 
 def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program):
@@ -182,19 +182,19 @@ def test_refusal_shows_the_earlier_release_and_stays_visible(admin, cli, program
     refused = admin.publish(program.key, b"pool=0\n")["revision"]
     program.read()
     program.report("applied", revision=program.revision)
-    assert program.shows("version", "state") == [(2, "unknown")], "that report is about the first release"
+    assert program.shows("release", "state") == [(2, "unknown")], "that report is about the first release"
     program.report("refused", "the pool\nis empty\x1b" + "!" * 1000, revision=refused)
     [listed] = program.listed()
-    assert (listed["version"], listed["state"], listed["refusal"]["version"]) == (1, "refused", 2)
+    assert (listed["release"], listed["state"], listed["refusal"]["release"]) == (1, "refused", 2)
     assert listed["refusal"]["reason"].startswith("the pool is empty\\x1B!") and len(listed["refusal"]["reason"]) < 310
     [count] = admin.get("/v1/instances/counts", query={"address": program.key}, expect=200).json()["items"]
-    assert (count["version"], count["states"]["refused"]) == (2, 1)
+    assert (count["release"], count["states"]["refused"]) == (2, 1)
     assert "[0 of 1 instances]  [1 refused]" in cli("history", f"dev/{program.app}").stdout
 
     admin.publish(program.key, b"pool=6\n")
     program.read()
     program.report("applied")
-    assert program.shows("version", "state") == [(3, "applied")]
+    assert program.shows("release", "state") == [(3, "applied")]
     listed = cli("instances", program.key)
     assert "release 2: the pool is empty" in listed.stdout
     assert " last refused release 2: the pool is empty\\x1B" in listed.stderr, "a terminal cuts the table"
@@ -240,7 +240,7 @@ def test_client_of_apollo_that_has_missed_a_read_is_told_again(admin, program):
     with program.apollo() as connection:
         status, _, body = connection.answer()
     assert (status, json.loads(body)[0]["notificationId"]) == (200, program.revision)
-    assert program.shows("version", "behind") == [(1, True)]
+    assert program.shows("release", "behind") == [(1, True)]
 
 
 def test_explain_searches_the_configs_of_a_client_of_nacos(admin, cli, program):

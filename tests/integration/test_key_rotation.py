@@ -43,7 +43,7 @@ def stored_cells(node):
 
 def first_release(admin, key):
     """With its value decrypted: old releases are sent as they are stored."""
-    text = admin.read(key, version=1).text
+    text = admin.read(key, release=1).text
     (value,) = re.findall(r"SEALED\(.*\)", text)
     return text.replace(value, admin.post("/v1/decrypt/dev/shop", {"encrypted": value}, expect=200).json()["value"])
 

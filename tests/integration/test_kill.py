@@ -25,7 +25,7 @@ class Attempt:
     def __init__(self, client, contents):
         self.client, self.contents = client, contents  # {key: content}, all in one commit
         self.request_id = str(uuid.uuid4())
-        self.outcome = None  # [{"address", "version", "revision", …}]
+        self.outcome = None  # [{"address", "release", "revision", …}]
 
     def send(self, client):
         headers = {"Idempotency-Key": self.request_id}
@@ -100,8 +100,8 @@ def check_there(reader, attempt):
     assert len({one["revision"] for one in attempt.outcome}) == 1
     for one in attempt.outcome:
         content = attempt.contents[one["address"]]
-        answer = reader.read(one["address"], version=one["version"])
-        assert answer.body == content, f"{one['address']} version {one['version']} is not what was acknowledged"
+        answer = reader.read(one["address"], release=one["release"])
+        assert answer.body == content, f"{one['address']} version {one['release']} is not what was acknowledged"
         assert answer.revision == one["revision"]
 
 
@@ -127,7 +127,7 @@ def check_histories(reader):
     """Versions without gaps, increasing revisions, and correct checksums."""
     for item in reader.items("/v1/configs", limit=1000):
         history = reader.items(releases(item["address"]), limit=1000)
-        assert [r["version"] for r in history] == list(range(len(history), 0, -1)), item["address"]
+        assert [r["release"] for r in history] == list(range(len(history), 0, -1)), item["address"]
         revisions = [r["revision"] for r in history]
         assert revisions == sorted(set(revisions), reverse=True), item["address"]
         assert item["revision"] == revisions[0]

@@ -191,7 +191,7 @@ def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
     admin.delete(config(gone), expect=200)
     admin.publish(kept, "a: 2\n")
     wait_until(lambda: admin.get(releases(gone)).status == 404, "the deleted config is forgotten")
-    wait_until(lambda: [each["version"] for each in admin.items(releases(kept))] == [2], "the old release is deleted")
+    wait_until(lambda: [each["release"] for each in admin.items(releases(kept))] == [2], "the old release is deleted")
 
     watched = admin.post("/v1/watch", {"items": [{"prefix": "dev/shop/", "revision": with_both}]}, expect=200)
     assert [each["address"] for each in watched.json()["changes"]] == [kept]
@@ -202,7 +202,7 @@ def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
     }.items():
         assert admin.get(path, query=query, expect=404).json()["error"]["reason"] == "deleted_configs_not_kept"
     again = admin.publish(gone, "a: 1\n")
-    assert again["version"] == 1
+    assert again["release"] == 1
     with_sums = [record["revision"] for record in admin.items("/v1/audit", target=gone) if "md5" in str(record)]
     assert with_sums == [again["revision"]]
 

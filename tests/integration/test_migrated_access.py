@@ -83,10 +83,10 @@ def test_closing_ends_a_watch(admin, stranger, app, key):
     admin.publish(key, "a: 1")
     set_open(admin, app, dev=True)
     with stranger.events(config(key)) as events:
-        assert events.next()["data"]["version"] == 1
+        assert events.next()["data"]["release"] == 1
         set_open(admin, app, dev=False)
         while event := events.next():
-            assert "version" not in event["data"]
+            assert "release" not in event["data"]
 
 
 def test_only_its_administrators_open_an_application(admin, make_user, app, key):

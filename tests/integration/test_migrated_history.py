@@ -46,7 +46,7 @@ def test_repetition_adds_only_newer_releases_and_is_one_change_of_the_importing_
 def test_an_open_application_does_not_show_its_imported_history(node, admin, make_user, app, key):
     migrate(admin, {key: history_of("dsn: old-password", "a: 2")})
     admin.put(f"/v1/applications/{app}", {"anonymous_read": {"dev": True}}, expect=200)
-    for path, query in ((config(key), {"version": 1}), (releases(key), {"diff": "1..2"})):
+    for path, query in ((config(key), {"release": 1}), (releases(key), {"diff": "1..2"})):
         assert "old-password" in admin.get(path, query=query, expect=200).text
         for stranger in (Client(node), make_user("viewer", application="another")):
             assert content_of(stranger, key) == "a: 2"
@@ -111,7 +111,7 @@ def test_history_does_not_pass_required_steps_and_a_rollout_from_here_goes_on(ad
     admin.publish(own, "a: 5", expect=202)
     done = migrate(admin, {moved: history_of("a: 1", "a: 2", "a: 3"), own: history_of("a: 1")}, expect=202)
     assert (done["history_left_out"], done["kept"]) == (1, [own])
-    assert column(admin, moved, "version") == [1]
+    assert column(admin, moved, "release") == [1]
 
 
 def test_second_namespace_does_not_replace_the_configs_of_the_first(admin, key):

@@ -258,7 +258,7 @@ def test_an_interrupted_move_continues_and_reads_no_history_twice(cli, admin, pl
         old.interfere, old.asked = lambda request: None, []
         cli("apply", plan)
         assert sum(each.path.endswith("/releases/all") for each in old.asked) == 210 - arrived
-    assert [each["version"] for each in cli.json("list", "prod")] == [2] * 210
+    assert [each["release"] for each in cli.json("list", "prod")] == [2] * 210
 
 
 def test_mistakes_in_the_plan_and_a_dry_run_change_nothing(cli, admin, plan, pro):
@@ -308,7 +308,7 @@ def test_nacos_moves_with_two_commands_and_one_edit(cli, node, admin, plan, vers
 
     order = "prod/order/default/order-prod.yml"
     assert history(admin, order) == [("nacos/zhang", ""), ("nacos/li", ""), ("nacos/wang", "ask Wang")]
-    assert [admin.read(order, version=number).text for number in (1, 2)] == ["size: 1\n", "size: 2\n"]
+    assert [admin.read(order, release=number).text for number in (1, 2)] == ["size: 1\n", "size: 2\n"]
     assert admin.read(order, gray="beta").text == "size: 9\n"
 
 
@@ -420,7 +420,7 @@ def test_a_repeated_move_adds_no_release_twice(cli, admin, plan, fault):
             old.publish("/G/a", content)
         cli("apply", plan)
     key = "dev/G/default/a"
-    assert [admin.read(key, version=each["version"]).text for each in admin.items(releases(key))] == list("4321")
+    assert [admin.read(key, release=each["release"]).text for each in admin.items(releases(key))] == list("4321")
 
 
 @pytest.fixture

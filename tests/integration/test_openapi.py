@@ -213,7 +213,7 @@ class Sweep:
         admin.put("/v1/users/admin", {"password_hash": ""}, expect=409)
         admin.post(f"/v1/revisions/{changed}/rollback", expect=412)
         admin.post("/v1/rollback", query={"revision": changed}, expect=412)
-        ambiguous = {"place": "dev/passwords/default/a.txt", "version": 1, "keep_passwords": "true"}
+        ambiguous = {"place": "dev/passwords/default/a.txt", "release": 1, "keep_passwords": "true"}
         for text in (b"password=first-old\npassword=second-old\n", b"password=the-new-one\npool=5\n"):
             admin.publish(ambiguous["place"], text)
         admin.get("/v1/rollback", query=ambiguous, expect=412)
@@ -221,7 +221,7 @@ class Sweep:
         admin.post(f"/v1/releases/{key}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)
         admin.delete(f"/v1/configs/{key}", expect=200)
         admin.post(f"/v1/releases/{key}", query={"rollback": 1}, expect=200)
-        admin.get(f"/v1/releases/{key}", query={"version": 1}, expect=200)
+        admin.get(f"/v1/releases/{key}", query={"release": 1}, expect=200)
         admin.get(f"/v1/releases/{key}", query={"diff": "1..published"}, expect=200)
         admin.get(f"/v1/releases/{key}", query={"diff": "1..published", "output": "json"}, expect=200)
         admin.get("/v1/audit", headers={"Accept": "application/x-ndjson"}, expect=200)
@@ -467,7 +467,7 @@ def test_returns_500_for_an_internal_error(make_node):
     node.stop()
     with edited_state(node) as state:
         assert state.execute("UPDATE release SET content = ? WHERE content = ?", (b"bad", b"old")).rowcount == 1
-    log_in(node.start()).get("/v1/configs/dev/shop/default/a", query={"version": 1}, expect=500)
+    log_in(node.start()).get("/v1/configs/dev/shop/default/a", query={"release": 1}, expect=500)
 
 
 def test_returns_504_after_the_timeout(make_node):

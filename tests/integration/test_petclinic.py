@@ -54,19 +54,19 @@ def test_petclinic(make_node, tmp_path, how):
     changed = original.replace(b"port: 8080", b"port: 8090")
     assert changed != original
     watching = cli.start("watch", key, "--initial", "-o", "json")
-    assert json.loads(watching.stdout.readline())["version"] == 1
+    assert json.loads(watching.stdout.readline())["release"] == 1
     cli("draft", "save", key, "--file", "-", input=changed)
     difference = cli("diff", key).stdout
     assert "-  port: 8080" in difference and "+  port: 8090" in difference
     assert cli("get", key, binary=True).stdout == original, "clients do not see drafts"
     cli("draft", "publish", key, "-m", "another port")
-    assert json.loads(watching.stdout.readline())["version"] == 2
+    assert json.loads(watching.stdout.readline())["release"] == 2
     assert cli("get", key, binary=True).stdout == changed
     cli("rollback", key, "1", "-m", "8090 is taken")
-    assert json.loads(watching.stdout.readline())["version"] == 3
+    assert json.loads(watching.stdout.readline())["release"] == 3
     assert cli("get", key, binary=True).stdout == original
     history = cli.json("history", key)
-    assert [r["version"] for r in history] == [3, 2, 1]
+    assert [r["release"] for r in history] == [3, 2, 1]
     assert history[0]["sha256"] == history[2]["sha256"] != history[1]["sha256"]
     watching.send_signal(signal.SIGINT)
     watching.communicate(timeout=30 * TIMEOUT_FACTOR)

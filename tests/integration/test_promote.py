@@ -64,7 +64,7 @@ def test_application_becomes_drafts_with_the_addresses_of_the_target(admin, cli,
         {"key": "server.port", "before": "8080", "after": "8090"},
     ]
     assert changed["kept"] == ["spring.datasource.url", "spring.datasource.password"]
-    assert (changed["from_version"], changed["version"]) == (1, 1)
+    assert (changed["from_release"], changed["release"]) == (1, 1)
     assert admin.items("/v1/drafts", application=app) == []
 
     shown = cli("promote", f"staging/{app}", "prod", "--dry-run", "--diff").stdout
@@ -535,7 +535,7 @@ def test_names_keys_that_were_changed_in_the_target_after_the_source(admin, cli,
     admin.publish(f"prod/{app}/default/a.yaml", b"pool: 50\nttl: 50\n")
     admin.publish(f"staging/{app}/default/a.yaml", b"pool: 1\nttl: 2\n")
     [changed] = promote(admin, app, dry_run=True)["configs"]
-    assert {one["key"]: one.get("changed_in_target", {}).get("version") for one in changed["keys"]} == {
+    assert {one["key"]: one.get("changed_in_target", {}).get("release") for one in changed["keys"]} == {
         "pool": 2,
         "ttl": None,
     }

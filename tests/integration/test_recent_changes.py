@@ -91,7 +91,7 @@ def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
     assert content(admin, own) == b"password: hunter1\n" and content(admin, other) == b"a: 3\n"
 
     # The author of a change request could read the old content in it.
-    target = {"place": secret, "version": 1}
+    target = {"place": secret, "release": 1}
     assert preview(publisher, **target)["configs"][0]["difference"] == "hidden"
     publisher.post("/v1/rollback/change-request", {"title": "Back"}, query=target, expect=403)
     publisher.post("/v1/rollback", query=target, expect=200)
@@ -141,7 +141,7 @@ def test_follows_the_rules_of_the_environment(admin, cli, make_user, app):
     admin.publish(key, b"a: 1\n")
     revision = admin.publish(key, b"a: 2\n")["revision"]
     admin.put("/v1/schemas/" + key, {"properties": {"a": {"type": "integer"}}}, expect=201)
-    admin.post("/v1/rollback", query={"place": key, "version": 1}, expect=400)
+    admin.post("/v1/rollback", query={"place": key, "release": 1}, expect=400)
     admin.put(f"/v1/environments/{environment}", {"approvals": 1}, expect=200)
     assert preview(admin, revision=revision)["refusal"]["reason"] == "change_request_required"
     cli("rollback", environment, "--to", str(revision - 1), "--yes", expect=1)

@@ -209,7 +209,7 @@ def test_restore_reads_a_state_that_was_set_aside(node, tmp_path):
     node.start()
     assert Client(node, key["key"]).get("/v1/whoami").status == 401
     again = log_in(node).publish("dev/shop/default/a", b"new")
-    assert again["revision"] > seen["revision"] and again["version"] > seen["version"]
+    assert again["revision"] > seen["revision"] and again["release"] > seen["release"]
 
 
 def test_rejects_a_state_of_a_newer_version(node):

@@ -89,8 +89,8 @@ def check_access(node, recorded):
 
 
 def check_that_work_continues(author, reviewer):
-    assert author.publish(MESSAGES, messages(4))["version"] == 4
-    assert author.read(MESSAGES, version=2).text == messages(2)
+    assert author.publish(MESSAGES, messages(4))["release"] == 4
+    assert author.read(MESSAGES, release=2).text == messages(2)
     author.post(releases(MESSAGES), query={"rollback": 1}, expect=(200, 201))
     assert author.read(MESSAGES).text == messages(1)
     author.post(f"/v1/gray/{GRAY}", query={"gray": "beta"}, expect=200)

@@ -103,7 +103,7 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     assert applied.stderr.count("immediately") == 2, "once for each config"
     done = json.loads(applied.stdout)
     assert done["rollout"]["status"] == "published"
-    assert {each["address"].split("/")[-1]: (each["version"], each.get("at_once")) for each in done["published"]} == {
+    assert {each["address"].split("/")[-1]: (each["release"], each.get("at_once")) for each in done["published"]} == {
         "a.yaml": (2, None),
         "unused.yaml": (2, "no_instances"),
         "new.yaml": (1, "new"),
@@ -177,7 +177,7 @@ def test_a_second_change_is_refused_and_the_same_one_waits_too(node, admin, cli)
     assert "rolling out" in cli("publish", place.key, "-f", "new.yaml", "--no-wait").stdout
     [name] = place.running()
     again = admin.publish(place.key, NEW, expect=202)
-    assert again["rollout"]["name"] == name and "version" not in again
+    assert again["rollout"]["name"] == name and "release" not in again
     assert name in cli("set", place.key, "a=3", expect=1).stderr
     with started(cli, "publish", place.key, "-f", "new.yaml") as waiting:
         assert "rolling out" in waiting.stderr.readline()
@@ -237,7 +237,7 @@ def test_a_rollback_during_a_rollout_undoes_only_the_rollout(node, admin, cli):
     name = cli.json("set", place.key, unused, "a=2", "--no-wait")["rollout"]["name"]
     cli("rollback", "--revision", place.status(name)["revision"])
     assert (place.status(name)["status"], admin.read(unused).body) == ("abandoned", OLD)
-    assert admin.items(f"/v1/releases/{place.key}")[0]["version"] == good["version"]
+    assert admin.items(f"/v1/releases/{place.key}")[0]["release"] == good["release"]
 
 
 def test_setting_the_published_value_during_a_rollout_is_a_second_change(node, admin, cli):
@@ -316,7 +316,7 @@ def test_approvals_and_freeze_times_apply(node, admin, cli, make_user):
     publish(admin, request, expect=403)
     place.set(freezes=[])
     admin.publish(place.key, NEW, expect=403)
-    assert cli.json("change", "publish", request["number"])["published"][0]["version"] == 2
+    assert cli.json("change", "publish", request["number"])["published"][0]["release"] == 2
     assert (read(admin, request)["status"], place.content()) == ("published", NEW)
 
 

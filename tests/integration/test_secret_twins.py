@@ -36,7 +36,7 @@ GUESS_MD5 = "e0ccdaf42c593022e15b18cc0e96d201"
 
 # Values for parameters of these names. Parameters that are boolean or have a list of values need none.
 VALUES = {
-    "version": [1, 2],
+    "release": [1, 2],
     "diff": ["1..2", "published..draft"],
     "gray": ["canary"],
     "after": [0],
@@ -67,7 +67,7 @@ MORE = {
         request("/v1/schemas/" + CONFIG, {"additionalProperties": False}, dry_run="true")
     ],
     ("POST", "/v1/import/{env}/{app}"): [request("/v1/import/dev/app1", IMPORT, dry_run="true")],
-    ("GET", "/v1/rollback"): [request("/v1/rollback", place=CONFIG, version=1)],
+    ("GET", "/v1/rollback"): [request("/v1/rollback", place=CONFIG, release=1)],
     ("GET", "/v1/audit"): [request("/v1/audit", target=CONFIG, action="config.publish")],
     ("POST", "/nacos/v1/cs/configs/listener"): [
         request("/nacos/v1/cs/configs/listener", f"Listening-Configs=a.yaml%02app1%02{GUESS_MD5}%02dev%01")

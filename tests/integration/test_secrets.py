@@ -93,7 +93,7 @@ def test_lists_history_and_differences_reveal_nothing_to_others(admin, viewer, a
             assert (item["size"], item["md5"], item["sha256"]) == (0, "", "")
     assert viewer.items("/v1/configs", q="password", **{"in": "content"}, application=app) == []
     assert len(admin.items("/v1/configs", q="password", **{"in": "content"}, application=app)) == 1
-    assert_tells_nothing(viewer.get(releases(secret), query={"version": "1"}, expect=200))
+    assert_tells_nothing(viewer.get(releases(secret), query={"release": "1"}, expect=200))
     difference = assert_tells_nothing(viewer.get(releases(secret), query={"diff": "1..published"}, expect=200)).text
     assert "-***\n" in difference and "second" not in difference
     assert "correct-horse" in admin.get(releases(secret), query={"diff": "1..published"}, expect=200).text
@@ -259,8 +259,8 @@ def test_anonymous_callers_see_no_secret(tmp_path):
         for path in (
             config(key),
             config(key) + "?after=0&wait=0s",
-            config(key) + "?version=1",
-            releases(key) + "?version=1",
+            config(key) + "?release=1",
+            releases(key) + "?release=1",
             releases(key) + "?diff=1..published",
             releases(key),
             "/v1/configs",
@@ -335,7 +335,7 @@ def test_files_of_a_node_contain_no_secret(make_node, tmp_path):
     node.start()
     assert admin.get(config(key), expect=200).body == b"correct-horse-2"
     assert admin.get(draft(key), expect=200).body == b"correct-horse-4"
-    assert admin.get(config(key), query={"version": "2"}, expect=200).body == b"correct-horse-3"
+    assert admin.get(config(key), query={"release": "2"}, expect=200).body == b"correct-horse-3"
     assert files_with(tmp_path, secrets) == set()
 
 
@@ -375,7 +375,7 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
         "security.previous_encryption_key can be removed" in command("cluster", "encryption", "rotate", "--yes").stdout
     )
     assert admin.publish(key, b"correct-horse-1")["unchanged"], "though it is encrypted to other bytes now"
-    assert admin.publish(key, b"correct-horse-1", force="true")["version"] == 2
+    assert admin.publish(key, b"correct-horse-1", force="true")["release"] == 2
     admin.post(releases(key), query={"rollback": "2"}, expect=200)
     admin.publish(key, b"correct-horse-2")
     same = {"Idempotency-Key": "one-key"}
@@ -385,7 +385,7 @@ def test_encryption_key_can_be_changed_while_the_node_runs(make_node, tmp_path):
     node.start()
     assert admin.post("/v1/keys", {"application": "shop"}, headers=same, expect=201).json()["key"] == access_key
     assert admin.get(config(key), expect=200).body == b"correct-horse-2"
-    assert admin.get(config(key), query={"version": "1"}, expect=200).body == b"correct-horse-1"
+    assert admin.get(config(key), query={"release": "1"}, expect=200).body == b"correct-horse-1"
 
 
 # --- single values ---

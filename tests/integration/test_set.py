@@ -56,8 +56,8 @@ def test_instances_shows_outdated_clients(admin, make_user, cli, app, key):
     admin.publish(key, b"a: 2\n")
     reader.get(config(key), headers={"User-Agent": "shop/2", "X-Config-Instance": "b"}, expect=200)
     shown = {each["client"]: each for each in cli.json("instances", key)}
-    assert (shown["shop/1"]["version"], shown["shop/1"]["behind"]) == (1, True)
-    assert (shown["shop/2"]["version"], shown["shop/2"]["behind"]) == (2, False)
+    assert (shown["shop/1"]["release"], shown["shop/1"]["behind"]) == (1, True)
+    assert (shown["shop/2"]["release"], shown["shop/2"]["behind"]) == (2, False)
     second = f"dev/{app}/default/second.yaml"
     admin.publish(second, b"a: 1\n")
     reader.get(config(second), headers={"User-Agent": "shop/1", "X-Config-Instance": "a"}, expect=200)
@@ -69,4 +69,4 @@ def test_instances_includes_waiting_clients(admin, cli, key):
     revision = admin.publish(key, b"a: 1\n")["revision"]
     headers = {"User-Agent": "waiting/1", "X-Config-Instance": "a"}
     admin.get(config(key), query={"after": revision, "wait": "1ms"}, headers=headers, expect=304)
-    assert [each["version"] for each in cli.json("instances", key) if each["client"] == "waiting/1"] == [1]
+    assert [each["release"] for each in cli.json("instances", key) if each["client"] == "waiting/1"] == [1]

@@ -123,7 +123,7 @@ def test_read_of_an_old_version_does_not_replace_the_published_answer(node, publ
     publish("a=old-value")
     publish("a=new-value")
     ask(RAW[0], key)
-    assert "old-value" in text_of(ask(RAW[0] + "?version=1", key))
+    assert "old-value" in text_of(ask(RAW[0] + "?release=1", key))
     before = made(node)
     assert "new-value" in text_of(ask(RAW[0], key))
     assert made(node) == before

@@ -41,9 +41,9 @@ def publish_much(admin):
 LARGEST = [
     f"{releases(LARGE)}?diff=1..5&output=json",
     f"{releases(LARGE)}?diff=2..4",
-    f"{releases(LARGE)}?version=2",
+    f"{releases(LARGE)}?release=2",
     f"{releases(LARGE)}?limit=1000",
-    f"{config(LARGE)}?version=3",
+    f"{config(LARGE)}?release=3",
     "/v1/export/dev",
     "/v1/export/dev/large",
     "/v1/configs?q=7&in=all&limit=1000",

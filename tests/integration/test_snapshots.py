@@ -119,7 +119,7 @@ def test_refusal_is_about_the_configs_that_have_changed(admin, app, program, pub
     program.ask(expect=204, after=bad, applied=good, refusal="b must be positive", wait="10ms")
     assert states(admin, app) == {"a.yaml": "applied", "b.yaml": "refused"}
     [instance] = admin.items("/v1/instances", address=f"dev/{app}/default/b.yaml")
-    assert (instance["version"], instance["refusal"]["reason"]) == (1, "b must be positive")
+    assert (instance["release"], instance["refusal"]["reason"]) == (1, "b must be positive")
 
 
 def test_older_release_that_a_deletion_uncovers_is_not_applied_yet(admin, app, program, publish):

@@ -184,7 +184,7 @@ def test_second_node_is_rejected_before_it_changes_the_folder(make_node):
     assert failed.value.status == 1
     assert str(node.data) in failed.value.output and str(node.process.pid) in failed.value.output
     assert files() == before
-    assert [r["version"] for r in admin.get("/v1/releases/dev/shop/default/a.yaml", expect=200).json()["items"]] == [1]
+    assert [r["release"] for r in admin.get("/v1/releases/dev/shop/default/a.yaml", expect=200).json()["items"]] == [1]
     for path in left:
         path.unlink()
 

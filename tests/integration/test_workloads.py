@@ -295,10 +295,10 @@ def test_streams_end_with_the_key_and_with_the_token(node, admin, issuer, app, k
             pass
     client = Client(node, issuer.token(sub=app))
     with client.events(config(key)) as stream:
-        assert stream.next()["data"]["version"] == 1
+        assert stream.next()["data"]["release"] == 1
         admin.delete(f"/v1/keys/{old['id']}", expect=200)
         admin.publish(key, "a: 2\n")
-        assert stream.next()["data"]["version"] == 2, "the other key took over"
+        assert stream.next()["data"]["release"] == 2, "the other key took over"
         admin.delete(f"/v1/keys/{new['id']}", expect=200)
         admin.publish(key, "a: 3\n")
         assert stream.next() is None

@@ -94,7 +94,7 @@ func (g *group) status(c *http.Client, n *node, checksum bool) (s status, ok boo
 
 // A release of a config, as the server lists it in the end.
 type release struct {
-	Version, Revision int64
+	Release, Revision int64
 	Deleted           bool
 	Sha256, Comment   string
 }

@@ -130,8 +130,8 @@ func (v *verdict) checkReleases(releases map[string][]release, byID map[int]*ope
 				v.add(o.Start, o.End, "revision %d belongs to %s and to %s", one.Revision, other, key)
 			}
 			keys[one.Revision] = key
-			if i > 0 && one.Version < all[i-1].Version {
-				v.add(o.Start, o.End, "%s: version %d, at revision %d, follows version %d", key, one.Version, one.Revision, all[i-1].Version)
+			if i > 0 && one.Release < all[i-1].Release {
+				v.add(o.Start, o.End, "%s: version %d, at revision %d, follows version %d", key, one.Release, one.Revision, all[i-1].Release)
 			}
 			if before, twice := done[id]; twice {
 				v.add(o.Start, o.End, "%s: a write was done twice, at revisions %d and %d: %s", key, before, one.Revision, o)

@@ -66,7 +66,7 @@ def test_imported_history_is_archived_forgotten_and_encrypted_again(place, tmp_p
     admin.post("/v1/encryption/rotate", expect=200)
     retired(admin)
     assert [each["time"] for each in admin.items(releases(KEY))] == [day(4), day(3), day(2), day(1)]
-    assert admin.read(KEY, version=1).text == "a: 1"
+    assert admin.read(KEY, release=1).text == "a: 1"
     assert verified(admin, tmp_path)["equal"]
 
 
@@ -77,14 +77,14 @@ def test_does_not_serve_a_config_that_the_nodes_have_forgotten(place, tmp_path):
     admin.delete(config(KEY), expect=200)
     publish(admin, 1, key=KEY + ".other")
     wait_until(lambda: admin.get(releases(KEY)).status == 404, "the config is forgotten")
-    admin.get(config(KEY), query={"version": 2}, expect=404)
+    admin.get(config(KEY), query={"release": 2}, expect=404)
 
     publish(admin, "new")
-    admin.get(config(KEY), query={"version": 2}, expect=404)
+    admin.get(config(KEY), query={"release": 2}, expect=404)
     publish(admin, "newer")
     wait_until_forgotten(admin, 1)
-    assert admin.read(KEY, version=1).text == "a: new\n"
-    assert [each["version"] for each in admin.items(releases(KEY))] == [2, 1]
+    assert admin.read(KEY, release=1).text == "a: new\n"
+    assert [each["release"] for each in admin.items(releases(KEY))] == [2, 1]
     assert ids(postgres, "release") == [1, 2, 3, 4, 5, 6, 7]
     assert verified(admin, tmp_path)["equal"]
 
@@ -101,14 +101,14 @@ def test_rotation_encrypts_what_only_the_archive_has(place, tmp_path):
     admin.post("/v1/encryption/rotate", expect=200)
     (use,) = retired(admin)["uses"]
     assert use["archived"] == 5
-    renewed = admin.read(KEY, version=1).text.split()[1]
+    renewed = admin.read(KEY, release=1).text.split()[1]
     assert admin.post("/v1/decrypt/dev/shop", {"encrypted": renewed}, expect=200).json()["value"] == "correct-horse"
-    assert admin.read(KEY, version=2).text == "a: secret\n"
+    assert admin.read(KEY, release=2).text == "a: secret\n"
     assert verified(admin, tmp_path)["equal"]
 
 
 def test_keeps_how_a_release_was_published(place, tmp_path):
-    """The history and ?version=N are the same from the node's memory, its disk and the archive."""
+    """The history and ?release=N are the same from the node's memory, its disk and the archive."""
     postgres, node, admin = place(**FORGETFUL)
     admin.put("/v1/users/lilei", {"password": "a good password"}, expect=201)
     admin.post("/v1/users/lilei/grants", {"role": "developer"}, expect=200)
@@ -119,7 +119,7 @@ def test_keeps_how_a_release_was_published(place, tmp_path):
     admin.put("/v1/environments/dev", {"approvals": 0}, expect=200)
 
     def first():
-        return admin.get(releases(KEY), query={"version": 1}, expect=200).json()
+        return admin.get(releases(KEY), query={"release": 1}, expect=200).json()
 
     whole = first()
     entry = {name: value for name, value in whole.items() if name != "content"}
@@ -222,17 +222,17 @@ def test_returns_history_that_the_node_has_deleted(place):
     )
 
     answer = admin.get(releases(KEY), expect=200)
-    assert [item["version"] for item in answer.json()["items"]] == [7, 6, 5, 4, 3, 2, 1]
+    assert [item["release"] for item in answer.json()["items"]] == [7, 6, 5, 4, 3, 2, 1]
     assert answer.headers["X-Config-Source"] == "primary"
-    assert [item["version"] for item in admin.items(releases(KEY), limit=1)] == [7, 6, 5, 4, 3, 2, 1]
-    assert [item["version"] for item in admin.items(releases(KEY), limit=2)] == [7, 6, 5, 4, 3, 2, 1]
-    old = admin.get(config(KEY), query={"version": 3}, expect=200)
+    assert [item["release"] for item in admin.items(releases(KEY), limit=1)] == [7, 6, 5, 4, 3, 2, 1]
+    assert [item["release"] for item in admin.items(releases(KEY), limit=2)] == [7, 6, 5, 4, 3, 2, 1]
+    old = admin.get(config(KEY), query={"release": 3}, expect=200)
     assert old.body == b"a: 3\n" and old.headers["X-Config-Source"] == "primary"
-    assert admin.get(config(KEY), query={"version": 7}, expect=200).headers["X-Config-Source"] == "node"
-    admin.get(config(KEY), query={"version": 8}, expect=404)
+    assert admin.get(config(KEY), query={"release": 7}, expect=200).headers["X-Config-Source"] == "node"
+    admin.get(config(KEY), query={"release": 8}, expect=404)
     assert b"-a: 1\n+a: 2" in admin.get(releases(KEY), query={"diff": "1..2"}, expect=200).body
     back = admin.post(releases(KEY), query={"rollback": 2}, expect=200).json()
-    assert (back["version"], admin.read(KEY).body) == (8, b"a: 2\n")
+    assert (back["release"], admin.read(KEY).body) == (8, b"a: 2\n")
 
     assert admin.get(config(KEY), query={"gray": f"@{grays[0]}"}, expect=200).body == b"a: 10\n"
     listed = admin.items(releases(KEY), limit=2)[-1]["gray_contents"]
@@ -242,7 +242,7 @@ def test_returns_history_that_the_node_has_deleted(place):
     admin.get(config(KEY), query={"gray": f"@{grays[0]}"}, expect=500)
 
     postgres.sql("UPDATE config_center.release SET content = 'else' WHERE version = 3")
-    assert has_reason(admin.get(config(KEY), query={"version": 3}, expect=500), "archive_content_differs")
+    assert has_reason(admin.get(config(KEY), query={"release": 3}, expect=500), "archive_content_differs")
 
     archived(admin)
     records = admin.items("/v1/audit", limit=3)
@@ -274,7 +274,7 @@ def test_uses_another_server_if_one_is_down(place):
 
     def source():
         answer = admin.get(releases(KEY), expect=200)
-        assert [item["version"] for item in answer.json()["items"]] == [2, 1]
+        assert [item["release"] for item in answer.json()["items"]] == [2, 1]
         return answer.headers["X-Config-Source"]
 
     wait_until(lambda: source() == "replica", "a replica answers")
@@ -458,7 +458,7 @@ def test_rebuild_keeps_what_only_the_archive_has(place, tmp_path):
     assert wait_until(lambda: verified(admin, tmp_path), "rebuilding the archive")["equal"]
     archived(admin)
     assert_all_once(postgres, admin)
-    assert [item["version"] for item in admin.items(releases(KEY))] == [8, 7, 6, 5, 4, 3, 2, 1]
+    assert [item["release"] for item in admin.items(releases(KEY))] == [8, 7, 6, 5, 4, 3, 2, 1]
 
 
 def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):

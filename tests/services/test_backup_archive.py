@@ -87,7 +87,7 @@ def schemas(postgres):
 
 
 def versions(admin):
-    return [item["version"] for item in admin.items(releases(KEY))]
+    return [item["release"] for item in admin.items(releases(KEY))]
 
 
 def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path):
@@ -128,7 +128,7 @@ def test_restores_a_lost_archive_while_the_node_runs(place, command_of, tmp_path
     now.assert_whole()
     assert now.releases[: len(then.releases)] == then.releases and now.audit[: len(then.audit)] == then.audit
     wait_until(lambda: versions(admin) == list(range(9, 0, -1)), "it has reached the archive")
-    assert admin.get(config(KEY), query={"version": 1}, expect=200).body == b"a: 1\n"
+    assert admin.get(config(KEY), query={"release": 1}, expect=200).body == b"a: 1\n"
     assert "--replace" in cli(*restore, "--yes", expect=1).stderr
 
 

@@ -138,7 +138,7 @@ def test_sends_a_message_for_each_change_in_order_with_its_revision(admin, copy)
     for i in range(50):
         answer = admin.publish(KEY if i % 2 else "dev/shop/default/other.yaml", f"a: {i}\n")
         expected.append(
-            {"key": answer["address"], "revision": answer["revision"], "version": answer["version"], "deleted": False}
+            {"key": answer["address"], "revision": answer["revision"], "version": answer["release"], "deleted": False}
         )
     gone = admin.delete(config(KEY), expect=200).json()
     expected.append({"key": KEY, "revision": gone["revision"], "version": 25, "deleted": True})

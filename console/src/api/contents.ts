@@ -38,11 +38,11 @@ export const readPublished = (path: ConfigKey) =>
       params: { path: { ...path }, header: { "X-Config-Values": "encrypted" } },
       parseAs: "text",
     }),
-    "X-Config-Version",
+    "X-Config-Release",
   );
 
 export const readDraft = (path: ConfigKey) =>
   read(
     api.GET("/v1/drafts/{env}/{app}/{cluster}/{name}", { params: { path: { ...path } }, parseAs: "text" }),
-    "X-Config-Base-Version",
+    "X-Config-Base-Release",
   );

@@ -7,7 +7,7 @@ import { emergencyHeader } from "./rules";
 export type Target = (
   | { revision: number; place?: string | undefined; force?: boolean }
   | { place: string; to: string }
-  | { place: string; version: number }
+  | { place: string; release: number }
 ) & { keep_passwords?: boolean | undefined };
 
 export type Preview = Schemas["RollbackPreview"];

@@ -113,14 +113,14 @@ function useColumns(ofOneConfig: boolean, isShared: boolean): Column<Instance>[]
       title: t("version"),
       width: 150,
       stacked: true,
-      sort: (one) => one.version,
+      sort: (one) => one.release,
       cell: (one) => (
         <Group gap={8} wrap="nowrap">
           <span>
             <Text span inherit hiddenFrom="sm">
               {t("version")}{" "}
             </Text>
-            {one.version}
+            {one.release}
           </span>
           {one.gray && (
             <Badge size="sm" color="violet" title={t("gray", { name: one.gray })}>

@@ -45,7 +45,7 @@ export const writerOf = ({ author, draft_author }: Change) => draft_author ?? au
 // Who changed a value or a line, when and why; or why that is not known.
 export function LastChange({ change }: { change: Change }) {
   const t = useTexts(texts);
-  const release = change.gray ? t("gray", { name: change.gray }) : t("version", { version: change.version });
+  const release = change.gray ? t("gray", { name: change.gray }) : t("version", { version: change.release });
   if (change.unknown) {
     const reason = reasons.find((one) => one === change.unknown);
     return `${t("unknown", { release })} ${reason ? t(reason) : ""}`;

@@ -25,7 +25,7 @@ const shownAtMost = 500;
 const linesOf = ({ published, deleted, as_text }: Imported, asText: string): Line[] =>
   [
     ...deleted.map((key): Line => ({ key, kind: "deleted", note: "" })),
-    ...published.map(({ address: key, version, unchanged, format }): Line => ({
+    ...published.map(({ address: key, release: version, unchanged, format }): Line => ({
       key,
       kind: unchanged ? "equal" : version === 1 ? "new" : "changed",
       note: as_text.includes(key) ? asText : format,

@@ -55,7 +55,7 @@ export function RollBackForm({ target: wanted, title, close }: Props) {
   const configs = preview?.configs ?? [];
   const { places, mayPublish, mayEdit } = useRights(configs);
   // Ending a gray release needs no approval.
-  const released = configs.some((one) => one.left_version !== one.right_version) || !mayPublish ? places : [];
+  const released = configs.some((one) => one.left_release !== one.right_release) || !mayPublish ? places : [];
   const { way, choose, notes, others } = useWays(released, mayPublish, mayEdit);
   const [typed, setTyped] = useState<string>();
   const line = typed ?? (way === "request" ? title : "");

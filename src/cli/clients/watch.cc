@@ -263,7 +263,7 @@ class ConfigWatcher {
   }
 
   // The published content, as applications get it: with decrypted values, and that of a gray release if this instance
-  // has one. It can be newer than the change. `release_number` would select a release of the history, which has neither.
+  // has one. It can be newer than the change. `release` would select a release of the history, which has neither.
   Result<http::ClientResponse> read_config(const contract::WatchEvent& change) {
     TRY(const ConfigAddress address, parse_config_address(change.address));
     // The request may go to a node that does not have this revision yet.
@@ -276,7 +276,7 @@ class ConfigWatcher {
                             : api_client::DeltaBase{}));
     latest_read_revision_ = std::max(latest_read_revision_, api_client::response_revision(response).value_or(0));
     if (response.header("X-Config-Secret") == "true") return response;
-    const ReleaseNumber release_number = parse_uint(response.header("X-Config-Version"), "version").value_or(0);
+    const ReleaseNumber release_number = parse_uint(response.header("X-Config-Release"), "release").value_or(0);
     content_cache_.put(change.address, {.release_number = release_number, .content = response.body}, change.address.size() + response.body.size());
     return response;
   }
@@ -318,7 +318,7 @@ class ConfigWatcher {
       TRY(auto response, resolve_hook_content(change.address, *std::move(read)));
       if (!response) return {};
       variables["CONFIG_CENTER_REVISION"] = response->header("X-Config-Revision");
-      variables["CONFIG_CENTER_RELEASE"] = response->header("X-Config-Version");
+      variables["CONFIG_CENTER_RELEASE"] = response->header("X-Config-Release");
       revision = api_client::response_revision(*response).value_or(0);
       content = std::move(response->body);
     }

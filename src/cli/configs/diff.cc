@@ -56,13 +56,13 @@ Result<DraftComparison> fetch_draft_comparison(Session& session, const ConfigAdd
     return fail(std::move(response).error().with_advice(tr("; to compare two releases, add them, such as 1..2")));
   TRY(http::ClientResponse draft, std::move(response));
   sides.revision = draft.header("X-Config-Revision");
-  sides.base_release = draft.header("X-Config-Base-Version");
+  sides.base_release = draft.header("X-Config-Base-Release");
   sides.draft = std::move(draft.body);
   TRY(sides.published, fetch_published_config(session, address, read_consistency));
   if (!sides.is_outdated()) return sides;
   if (is_masked(draft) || (sides.published && sides.published->is_masked)) return fail(reveal_required_error(address.to_string()));
   if (sides.base_release == "0") return sides;
-  TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "version"));
+  TRY(const ReleaseNumber base_release, parse_uint(sides.base_release, "release"));
   TRY(http::ClientResponse base, session.call(api_client::make_request(contract::kReadConfig, {address, base_release})));
   if (is_masked(base)) return fail(reveal_required_error(address.to_string()));
   sides.base = std::move(base.body);
@@ -78,8 +78,8 @@ Result<bool> diff_three_way(Session& session, const DiffOptions& options, const 
   const std::string theirs = format_unified_diff(sides.base, sides.published ? sides.published->content : "", base, current);
   const std::string yours = format_unified_diff(sides.base, sides.draft, base, tr("draft"));
   TRYV(session.print(
-      {{"base_version", sides.base_release},
-       {"published_version", sides.published_release()},
+      {{"base_release", sides.base_release},
+       {"published_release", sides.published_release()},
        {"theirs", theirs},
        {"yours", yours}},
       [&] {

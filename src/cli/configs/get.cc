@@ -122,7 +122,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
     if (human_readable) {
       fmt::print(stderr, "{}",
                  tr("wrote {}: release {}, revision {}\n", options.output_file,
-                            response.header("X-Config-Version"), response.header("X-Config-Revision")));
+                            response.header("X-Config-Release"), response.header("X-Config-Revision")));
       return {};
     }
   }
@@ -130,7 +130,7 @@ Result<> run_get(Session& session, const GetOptions& options) {
     return boost::json::value(std::strtoull(std::string(response.header(name)).c_str(), nullptr, 10));
   };
   boost::json::object output = {{"address", options.address},
-                                {"version", number("X-Config-Version")},
+                                {"release", number("X-Config-Release")},
                                 {"revision", number("X-Config-Revision")},
                                 {"format", response.header("X-Config-Format")},
                                 {"secret", secret},

@@ -105,7 +105,7 @@ Result<PublishedConfig> parse_published_config(http::ClientResponse response) {
                    .is_secret = !response.header("X-Config-Secret").empty(),
                    .is_masked = is_masked(response),
                    .gray_name = std::string(response.header("X-Config-Gray"))};
-  TRY(config.release_number, parse_uint(response.header("X-Config-Version"), "X-Config-Version"));
+  TRY(config.release_number, parse_uint(response.header("X-Config-Release"), "X-Config-Release"));
   TRY(config.revision, parse_uint(response.header("X-Config-Revision"), "X-Config-Revision"));
   return config;
 }

@@ -96,7 +96,7 @@ Result<> show_draft(Session& session, const DraftOptions& options) {
   if (is_masked(response)) session.add_notice(reveal_required_error(options.address).message);
   return session.print({{"address", options.address},
                         {"format", response.header("X-Config-Format")},
-                        {"base_version", response.header("X-Config-Base-Version")},
+                        {"base_release", response.header("X-Config-Base-Release")},
                         {"etag", response.header("ETag")},
                         {"masked", is_masked(response)},
                         {"content", response.body}},

@@ -122,7 +122,7 @@ RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
   return make_record(
       tag, {.name = "ProposedConfig", .description = "The proposed change of a config"},
       member<&T::address>("address", "environment/application/cluster/name"),
-      member<&T::base_release>("base_version", "The published release when the content was written; 0: none"),
+      member<&T::base_release>("base_release", "The published release when the content was written; 0: none"),
       member<&T::author>("author", "The author of the content"), source_member<&T::source>(),
       member<&T::remove>("delete", "true: the config is deleted").omit_empty(), member<&T::format>("format"),
       member<&T::secret>("secret", "Whether the config becomes secret or stops being secret. Absent: unchanged"),
@@ -134,7 +134,7 @@ RecordDescriptor describe(TypeTag<ProposedConfigSummary> tag) {
           .omit_empty(),
       member<&T::insufficient_approvers>("lacks_approvers", "true: fewer users can approve it than it needs. Not in lists")
           .omit_empty(),
-      member<&T::release_number>("version", "The release with which it was published").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::release_number>("release", "The release with which it was published").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::draft_revision>(
           "draft_revision",
           "The revision of the draft with this content. It follows corrections, and is removed by the publish")
@@ -169,7 +169,7 @@ RecordDescriptor describe(TypeTag<ChangeRequest>) {
 
 RecordDescriptor describe(TypeTag<ChangeRequestResponse> tag) {
   static const std::string kExample = change_request_example(R"("configs": [
-    {"address": "prod/order-service/default/application.yaml", "base_version": 3, "author": "li", "format": "yaml"}])");
+    {"address": "prod/order-service/default/application.yaml", "base_release": 3, "author": "li", "format": "yaml"}])");
   return make_record(tag,
                 {.name = "ChangeRequest",
                  .description = "Configs that are reviewed and published together, without contents",
@@ -191,8 +191,8 @@ RecordDescriptor describe(TypeTag<ProposedConfigDetails> tag) {
        .description = "The proposed change with its content, as far as the caller may see it; only until the change "
                       "request is closed. A published one has `diff`, as long as the history has both releases"},
       base_fields<ProposedConfigSummary>(tag),
-      member<&T::published_release>("published_version", "The currently published release; 0: none"),
-      member<&T::outdated>("outdated", "The config has been published since base_version: update the change request"),
+      member<&T::published_release>("published_release", "The currently published release; 0: none"),
+      member<&T::outdated>("outdated", "The config has been published since base_release: update the change request"),
       member<&T::published_format>("published_format"),
       member<&T::published_secret>("published_secret",
                                    "Whether the config is secret now. The publish changes that if `secret` differs, "
@@ -228,8 +228,8 @@ RecordDescriptor describe(TypeTag<ChangeRequestWithContent> tag) {
   using T = ChangeRequestWithContent;
   static const RecordDescriptor kRequest = describe_change_request(ignored_member<&ChangeRequest::configs>());
   static const std::string kExample = change_request_example(R"("configs": [
-    {"address": "prod/order-service/default/application.yaml", "base_version": 3, "author": "li", "format": "yaml",
-     "published_version": 3, "outdated": false, "content": "pool: 20\n", "published_content": "pool: 5\n",
+    {"address": "prod/order-service/default/application.yaml", "base_release": 3, "author": "li", "format": "yaml",
+     "published_release": 3, "outdated": false, "content": "pool: 20\n", "published_content": "pool: 5\n",
      "published_format": "yaml", "published_secret": false, "diff": "@@ -1 +1 @@\n-pool: 5\n+pool: 20\n"}],
     "events": [{"time": "2026-01-02T03:04:05.678Z", "user": "li", "what": "open", "revision": 57},
                {"time": "2026-01-02T03:04:05.678Z", "user": "zhang", "what": "approve", "revision": 57}])");

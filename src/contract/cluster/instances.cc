@@ -51,7 +51,7 @@ RecordDescriptor describe(TypeTag<InstanceStateCounts> tag) {
 
 RecordDescriptor describe(TypeTag<InstanceRefusal> tag) {
   using T = InstanceRefusal;
-  return make_record(tag, {.name = "InstanceRefusal"}, member<&T::release_number>("version", "The refused release; 0: not known"),
+  return make_record(tag, {.name = "InstanceRefusal"}, member<&T::release_number>("release", "The refused release; 0: not known"),
                 member<&T::gray_name>("gray", "The refused gray release; empty: the published content"),
                 member<&T::reason>("reason", "Untrusted text; absent unless the caller may see that content").omit_empty(),
                 member<&T::time>("time"));
@@ -62,7 +62,7 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
   return make_record(
       tag,
       {.name = "Instance", .example = R"({"address": "prod/order-service/default/application.yaml", "ip": "10.0.0.7",
-          "client": "order-service/2.1", "protocol": "config-center", "version": 3, "revision": 42,
+          "client": "order-service/2.1", "protocol": "config-center", "release": 3, "revision": 42,
           "behind": false, "state": "running", "seen": "2026-01-02T03:04:05.678Z", "instance": "order-3",
           "gray": "canary", "node": 1})"},
       member<&T::address>("address"),
@@ -77,7 +77,7 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
                               "absent: not known")
           .omit_empty(),
       member<&T::release_number>(
-          "version",
+          "release",
           "The release that the instance runs; 0: not known. In the state refused, it is an earlier one "
           "than in refusal"),
       member<&T::revision>("revision"),
@@ -114,7 +114,7 @@ RecordDescriptor describe(TypeTag<InstanceCountsRequest> tag) {
 
 RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
   using T = ReleaseInstanceCount;
-  return make_record(tag, {.name = "InstanceCount"}, member<&T::release_number>("version"),
+  return make_record(tag, {.name = "InstanceCount"}, member<&T::release_number>("release"),
                 member<&T::gray_name>("gray", "The gray release; empty: the content published for all instances"),
                 member<&T::instances>("instances", "The number of instances that last received this content"),
                 member<&T::states>("states"));
@@ -128,7 +128,7 @@ RecordDescriptor describe(TypeTag<ApplicationInstanceCount> tag) {
 
 RecordDescriptor describe(TypeTag<InstanceCountsResponse> tag) {
   using T = InstanceCountsResponse;
-  return make_record(tag, {.name = "InstanceCounts", .example = R"({"items": [{"version": 3, "gray": "", "instances": 18,
+  return make_record(tag, {.name = "InstanceCounts", .example = R"({"items": [{"release": 3, "gray": "", "instances": 18,
           "states": {"applied": 0, "refused": 0, "running": 17, "lost": 1, "unknown": 0}}]})"},
                 member<&T::items>("items"),
                 member<&T::applications>("applications", "The same instances by their application").omit_empty(),

@@ -99,15 +99,15 @@ RecordDescriptor describe(TypeTag<ConfigDiff> tag) {
           "left_only, right_only: the config exists in only one place. keys: see keys. text: the same keys and values "
           "in a different text. other: contents that are not compared, such as a secret text. hidden: a secret config "
           "that the caller may not see."),
-      member<&T::left_release>("left_version").schema(kPositiveIntegerSchema), member<&T::right_release>("right_version").schema(kPositiveIntegerSchema),
+      member<&T::left_release>("left_release").schema(kPositiveIntegerSchema), member<&T::right_release>("right_release").schema(kPositiveIntegerSchema),
       member<&T::keys>("keys"));
 }
 
 RecordDescriptor describe(TypeTag<CompareResponse> tag) {
   return make_record(
       tag, {.name = "Comparison", .example = R"({"equal": 4, "configs": [
-                   {"name": "shop/default/application.yaml", "difference": "keys", "left_version": 3,
-                    "right_version": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},
+                   {"name": "shop/default/application.yaml", "difference": "keys", "left_release": 3,
+                    "right_release": 7, "keys": [{"key": "server.port", "left": "8080", "right": "80"}]}]})"},
       member<&CompareResponse::equal_count>("equal", "The number of equal configs"),
       member<&CompareResponse::configs>("configs", "The configs that differ, by name"),
       member<&CompareResponse::environment_specific>("environment_specific",

@@ -120,13 +120,13 @@ RecordDescriptor describe(TypeTag<ConfigInfo> tag) {
                  .description = "A published config, without its content",
                  .example = R"({"address": "prod/order-service/default/application.yaml", "environment": "prod",
                    "application": "order-service", "cluster": "default", "name": "application.yaml", "format": "yaml",
-                   "secret": false, "version": 3, "revision": 42, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+                   "secret": false, "release": 3, "revision": 42, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                    "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z",
                    "matches": [{"line": 2, "text": "  pool: 20", "key": "db.pool"}]})"},
                 member<&T::address>("address"), member<&T::environment>("environment"), member<&T::application>("application"),
                 member<&T::cluster>("cluster"), member<&T::name>("name"), member<&T::format>("format"),
-                member<&T::secret>("secret"), member<&T::release_number>("version"), member<&T::revision>("revision"),
+                member<&T::secret>("secret"), member<&T::release_number>("release"), member<&T::revision>("revision"),
                 member<&T::size>("size"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
                 member<&T::author>("author"), member<&T::comment>("comment"), member<&T::time>("time"),
                 member<&T::matches>("matches", "With in: the first lines that contain the text")
@@ -138,7 +138,7 @@ RecordDescriptor describe(TypeTag<ReadConfigRequest> tag) {
   using T = ReadConfigRequest;
   return make_record(
       tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-      query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
+      query_param<&T::release_number>("release", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
       query_param<&T::gray_name>(
           "gray",
           "The content of this gray release, which requires permission to read drafts; main: the content published for "

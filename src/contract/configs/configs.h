@@ -88,7 +88,7 @@ inline constexpr const char* kValueModeEncrypted = "encrypted";
 
 inline constexpr ResponseSpec kConfigNotModified{
     304, "The client has the latest release, or no newer one was published in time",
-    "ETag X-Config-Revision X-Config-Version X-Config-Missing X-Config-Deleted"};
+    "ETag X-Config-Revision X-Config-Release X-Config-Missing X-Config-Deleted"};
 
 inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
     {.path = kConfigPath,
@@ -97,7 +97,7 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
      .summary = "Read a config, or wait for its next change",
      .description = "With after and wait, the request is a long poll: it is answered immediately if the config, or its "
                     "deletion, is newer than the revision after; otherwise when this happens, or with 304 after the "
-                    "time. These two parameters cannot be combined with version. An event stream contains a comment "
+                    "time. These two parameters cannot be combined with release. An event stream contains a comment "
                     "line every 15 seconds, which keeps the connection alive.",
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
@@ -107,7 +107,7 @@ inline constexpr Operation<ReadConfigRequest, RawResponse> kReadConfig{
                          "text/event-stream: the latest release or deletion of the config, first the current one "
                          "unless the client has it, then each new one, as events named published and deleted. Releases "
                          "that were replaced before they could be sent are skipped.",
-                     .header_names = "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret "
+                     .header_names = "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret "
                                 "X-Config-Masked X-Config-Md5 X-Config-Source X-Config-Gray X-Config-Forgotten",
                      .content_spec = R"({"text/plain": {"schema": {"type": "string"}, "example": "pool:\n  size: 20\n"},
                        "*/*": {"schema": {}, "example": "pool:\n  size: 20\n"},
@@ -126,7 +126,7 @@ inline constexpr Operation<ReadConfigRequest, Empty> kReadConfigHead{
      .features = kConsistency,
      .auth = AuthPolicy::allow_anonymous_read,
      .responses = {{{200, "The config is published",
-                     "ETag X-Config-Revision X-Config-Version X-Config-Format X-Config-Secret X-Config-Masked "
+                     "ETag X-Config-Revision X-Config-Release X-Config-Format X-Config-Secret X-Config-Masked "
                      "X-Config-Md5 X-Config-Gray"},
                     kConfigNotModified}},
      .extra_statuses = {404},

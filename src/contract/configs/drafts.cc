@@ -8,10 +8,10 @@ RecordDescriptor describe(TypeTag<Draft> tag) {
                 {.name = "Draft",
                  .description = "A draft, without its content",
                  .example = R"({"address": "prod/order-service/default/application.yaml", "format": "yaml",
-                   "base_version": 3, "revision": 44, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+                   "base_release": 3, "revision": 44, "size": 20, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                    "author": "li", "time": "2026-01-02T03:04:05.678Z"})"},
                 member<&T::address>("address"), member<&T::format>("format"), ignored_member<&T::content>(),
-                member<&T::base_release>("base_version", "The release on which the draft is based; 0: none"),
+                member<&T::base_release>("base_release", "The release on which the draft is based; 0: none"),
                 member<&T::revision>("revision", "The revision of the commit that saved the draft"),
                 member<&T::size_bytes>("size"), md5_member<&T::md5>(),
                 member<&T::author>("author", "The user who saved it last"), member<&T::saved_at>("time"),
@@ -29,7 +29,7 @@ RecordDescriptor describe(TypeTag<ReadDraftRequest> tag) {
 RecordDescriptor describe(TypeTag<SaveDraftRequest> tag) {
   using T = SaveDraftRequest;
   return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()), raw_body<&T::content>(), format_query_param<&T::format>(),
-                query_param<&T::base_release>("base_version",
+                query_param<&T::base_release>("base_release",
                                            "The release on which the content is based; default: the latest. A draft is "
                                            "not published if the config has changed since that release.",
                                            "3"),
@@ -40,9 +40,9 @@ RecordDescriptor describe(TypeTag<SaveDraftResponse> tag) {
   using T = SaveDraftResponse;
   return make_record(
       tag, {.name = "SavedDraft", .example = R"({"address": "prod/order-service/default/application.yaml",
-                   "revision": 44, "base_version": 3, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab", "valid": true})"},
+                   "revision": 44, "base_release": 3, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab", "valid": true})"},
       member<&T::address>("address"), member<&T::revision>("revision", "The revision of the draft, for If-Match"),
-      member<&T::base_release>("base_version", "The release on which the draft is based; 0: nothing was published"),
+      member<&T::base_release>("base_release", "The release on which the draft is based; 0: nothing was published"),
       md5_member<&T::md5>(),
       member<&T::valid>("valid", "Whether the draft can be published in its current state; drafts can be invalid"),
       member<&T::problem>("problem"), warnings_member<&T::warnings>());

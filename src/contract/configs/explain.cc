@@ -21,12 +21,12 @@ RecordDescriptor describe(TypeTag<ChangeAttribution> tag) {
       tag, {.name = "LastChange", .description = "The release that gave a key or a line its present content"},
       member<&T::unknown_reason>(
           "unknown",
-          "Why that release is not known. Then version, revision and time are those of the oldest release that is "
+          "Why that release is not known. Then release, revision and time are those of the oldest release that is "
           "known to have the same content, and there is no author. history_deleted: older releases were deleted. "
           "history_unavailable: the archive does not answer. history_too_long: the work limit was reached. "
           "history_secret: the previous release is secret")
           .omit_empty(),
-      member<&T::release_number>("version", "For a gray release: the release on which it is based"),
+      member<&T::release_number>("release", "For a gray release: the release on which it is based"),
       member<&T::revision>("revision").omit_empty(),
       member<&T::time>("time", "For a gray release: when it was started").omit_empty(),
       member<&T::author>("author", "Who published it; for a gray release: who last set its content").omit_empty(),
@@ -67,7 +67,7 @@ RecordDescriptor describe(TypeTag<KeySource> tag) {
       tag, {.name = "KeySource", .description = "A key in one config"},
       member<&T::config>("config", "environment/application/cluster/name"),
       member<&T::line>("line", "The line of the value; for a YAML alias, the line of its anchor").schema(kPositiveIntegerSchema),
-      member<&T::release_number>("version", "For a gray release: the release on which it is based"),
+      member<&T::release_number>("release", "For a gray release: the release on which it is based"),
       member<&T::gray_name>("gray", "The gray release that has this content").omit_empty(),
       member<&T::value>("value", "Absent if it is secret and was not revealed"),
       member<&T::secret>("secret", "Whether the config is secret, or the value is encrypted").omit_empty(),
@@ -104,11 +104,11 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
   using T = ExplainKeyResponse;
   return make_record(
       tag, {.name = "Explanation", .example = R"({"key": "pool.size",
-        "source": {"config": "prod/shop/default/application-eu.yaml", "line": 2, "version": 4, "value": "3"},
-        "changed": {"version": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang",
+        "source": {"config": "prod/shop/default/application-eu.yaml", "line": 2, "release": 4, "value": "3"},
+        "changed": {"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang",
           "change_request": 12},
         "previous": "10",
-        "overridden": [{"config": "prod/shop/default/application.yaml", "line": 7, "version": 1, "value": "20",
+        "overridden": [{"config": "prod/shop/default/application.yaml", "line": 7, "release": 1, "value": "20",
           "overridden_by": "priority"}],
         "configs": ["prod/shop/default/application-eu.yaml", "prod/shop/default/application.yaml"],
         "unread": [], "similar": []})"},
@@ -136,7 +136,7 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
 RecordDescriptor describe(TypeTag<BlameRequest> tag) {
   using T = BlameRequest;
   return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                query_param<&T::release_number>("version", "Default: the published release").schema(kPositiveIntegerSchema));
+                query_param<&T::release_number>("release", "Default: the published release").schema(kPositiveIntegerSchema));
 }
 
 RecordDescriptor describe(TypeTag<BlameHunk> tag) {
@@ -148,11 +148,11 @@ RecordDescriptor describe(TypeTag<BlameHunk> tag) {
 
 RecordDescriptor describe(TypeTag<BlameResponse> tag) {
   using T = BlameResponse;
-  return make_record(tag, {.name = "Blame", .example = R"({"version": 3,
-                  "changes": [{"version": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang"},
-                    {"version": 1, "revision": 7, "time": "2026-01-01T03:04:05.678Z", "author": "li"}],
+  return make_record(tag, {.name = "Blame", .example = R"({"release": 3,
+                  "changes": [{"release": 3, "revision": 42, "time": "2026-01-02T03:04:05.678Z", "author": "zhang"},
+                    {"release": 1, "revision": 7, "time": "2026-01-01T03:04:05.678Z", "author": "li"}],
                   "lines": [{"line": 1, "count": 1, "change": 1}, {"line": 2, "count": 1, "change": 0}]})"},
-                member<&T::release_number>("version"), member<&T::changes>("changes", "The latest first"),
+                member<&T::release_number>("release"), member<&T::changes>("changes", "The latest first"),
                 member<&T::hunks>("lines", "All lines, in order"));
 }
 

@@ -39,7 +39,7 @@ RecordDescriptor describe(TypeTag<ImportApplicationRequest> tag) {
 RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
   using T = ImportedConfig;
   return make_record(
-      tag, {}, member<&T::address>("address"), member<&T::release_number>("version", "Absent while it is rolling out").omit_empty(),
+      tag, {}, member<&T::address>("address"), member<&T::release_number>("release", "Absent while it is rolling out").omit_empty(),
       member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
       warnings_member<&T::warnings>(),
       member<&T::gray_releases>("gray_releases",
@@ -63,7 +63,7 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       {.name = "Imported",
        .description = "What an import did, or would do",
        .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
-         "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+         "release": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
          "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "unchanged": false,
          "format": "yaml"}], "deleted": [], "left_out": [], "as_text": [], "compared": true})"},
       member<&T::revision>("revision", "The revision of the commit; the latest one if nothing changed"),

@@ -94,7 +94,7 @@ const Codec& get_codec(TypeTag<PromotionOutcome>) {
 
 RecordDescriptor describe(TypeTag<TargetChange> tag) {
   using T = TargetChange;
-  return make_record(tag, {}, member<&T::release_number>("version").schema(kPositiveIntegerSchema), member<&T::author>("author"),
+  return make_record(tag, {}, member<&T::release_number>("release").schema(kPositiveIntegerSchema), member<&T::author>("author"),
                 member<&T::time>("time"), member<&T::emergency>("emergency"));
 }
 
@@ -122,8 +122,8 @@ RecordDescriptor describe(TypeTag<PromotedConfig> tag) {
           "new: the config does not exist in the target. keys: values differ. text: only comments or layout "
           "differ. hidden: a secret config that is not promoted, because the caller lacks the permission "
           "`reveal`. target_only: the source has no such config; it is not changed."),
-      member<&T::secret>("secret"), member<&T::source_release>("from_version").schema(kPositiveIntegerSchema),
-      member<&T::target_release>("version", "The published release in the target; absent: none").schema(kPositiveIntegerSchema),
+      member<&T::secret>("secret"), member<&T::source_release>("from_release").schema(kPositiveIntegerSchema),
+      member<&T::target_release>("release", "The published release in the target; absent: none").schema(kPositiveIntegerSchema),
       member<&T::keys>("keys", "The keys whose values differ from those published in the target; secrets are masked"),
       member<&T::retained_keys>("kept", "Environment-specific keys, which keep their values"), ignored_member<&T::missing>(),
       member<&T::retained_values>(
@@ -148,7 +148,7 @@ RecordDescriptor describe(TypeTag<PromotionResponse> tag) {
       tag, {.name = "Promotion", .example = R"({"saved": true, "revision": 57, "missing": [], "configs": [
          {"address": "prod/order-service/default/application.yaml",
           "from": "staging/order-service/default/application.yaml", "result": "keys", "secret": false,
-          "from_version": 7, "version": 3, "keys": [{"key": "server.port", "before": "80", "after": "8080"}],
+          "from_release": 7, "release": 3, "keys": [{"key": "server.port", "before": "80", "after": "8080"}],
           "kept": ["spring.datasource.url"]}]})"},
       member<&T::saved>("saved", "Whether drafts were saved"),
       member<&T::revision>("revision", "The revision of the commit; the latest one if nothing was saved"),

@@ -146,11 +146,11 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
       tag,
       {.name = "Published",
        .description = "The new release",
-       .example = R"({"address": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
+       .example = R"({"address": "prod/order-service/default/application.yaml", "release": 3, "revision": 42,
          "md5": "0cc175b9c0f1b6a831c399e269772661",
          "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"})"},
       member<&T::address>("address"),
-      member<&T::release_number>("version", "Absent while it is rolling out").omit_empty().schema(kPositiveIntegerSchema),
+      member<&T::release_number>("release", "Absent while it is rolling out").omit_empty().schema(kPositiveIntegerSchema),
       member<&T::revision>("revision"), md5_member<&T::md5>(), sha256_member<&T::sha256>(),
       member<&T::unchanged>(
           "unchanged",
@@ -176,7 +176,7 @@ RecordDescriptor describe(TypeTag<CommitResponse> tag) {
                 {.name = "Committed",
                  .description = "The changes of one commit",
                  .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
-                   "version": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
+                   "release": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
                    "sha256": "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb", "deleted": false}]})"},
                 member<&T::revision>("revision"), member<&T::published>("published"), emergency_member<&T::emergency>(),
                 rollout_member<&T::rollout>());
@@ -187,10 +187,10 @@ RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
   return make_record(tag,
                 {.name = "Deleted",
                  .description = "The config was deleted; its history is kept",
-                 .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 43, "version": 3})"},
+                 .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 43, "release": 3})"},
                 member<&T::address>("address"),
                 member<&T::revision>("revision", "The revision of the deletion, which watchers get"),
-                member<&T::release_number>("version", "The number of the last release before the deletion"),
+                member<&T::release_number>("release", "The number of the last release before the deletion"),
                 emergency_member<&T::emergency>());
 }
 
@@ -198,7 +198,7 @@ RecordDescriptor describe(TypeTag<WatchEvent> tag) {
   using T = WatchEvent;
   // Agents of 1.x are upgraded after the nodes, and reject a change that lacks the former names.
   return make_record(tag, {.name = "Change", .description = "A change sent to watchers: a new release, or a deletion"},
-                member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"), member<&T::release_number>("version"),
+                member<&T::address>("address").formerly("key").write_both_names(), member<&T::revision>("revision"), member<&T::release_number>("release").formerly("version").write_both_names(),
                 member<&T::format>("format"), member<&T::secret>("secret"), md5_member<&T::md5>(),
                 sha256_member<&T::sha256>(), member<&T::size>("size"), member<&T::deleted>("deleted"),
                 member<&T::gray_name>(

@@ -49,7 +49,7 @@ RecordDescriptor describe(TypeTag<RecentChange> tag) {
       tag, {.name = "RecentChange", .example = R"({"revision": 42, "time": "2026-01-02T03:04:05.678Z",
          "author": "zhang", "comment": "smaller pool", "action": "config.publish", "places": ["prod/order-service"],
          "place_count": 1, "config_count": 1, "configs": [{"name": "prod/order-service/default/application.yaml",
-         "difference": "keys", "left_version": 2, "right_version": 3,
+         "difference": "keys", "left_release": 2, "right_release": 3,
          "keys": [{"key": "pool.size", "left": "10", "right": "3"}]}], "instances": {"have": 11, "total": 12,
          "states": {"applied": 0, "refused": 0, "running": 11, "lost": 0, "unknown": 0}}})"},
       member<&T::revision>("revision"), member<&T::time>("time"), member<&T::author>("author"),

@@ -55,7 +55,7 @@ RecordDescriptor describe(TypeTag<ReleaseInfo> tag) {
   return make_record(
       tag, {}, member<&T::address_text>("address", "The address of the config: environment/application/cluster/name"),
       member<&T::number>(
-          "version",
+          "release",
           "The number of the release within its config: 1, 2, 3; for a deletion: that of the last release before it"),
       member<&T::revision>("revision", "The revision of the commit"),
       member<&T::deleted>("deleted", "Whether this entry is a deletion"), member<&T::format>("format"),
@@ -87,7 +87,7 @@ RecordDescriptor describe(TypeTag<GrayContentInfo> tag) {
                 member<&T::address>("address", "The address of the config"),
                 member<&T::name>("name", "The name of the gray release"),
                 member<&T::revision>("revision", "The revision in which the gray release got it"),
-                member<&T::base_release>("base_version", "The release on which it is based"), member<&T::time>("time"),
+                member<&T::base_release>("base_release", "The release on which it is based"), member<&T::time>("time"),
                 member<&T::author>("author"), member<&T::comment>("comment"),
                 member<&T::status>("status", "replaced: the gray release received new content")
                     .schema(R"({"enum": ["running", "replaced", "promoted", "abandoned"]})"));
@@ -97,7 +97,7 @@ RecordDescriptor describe(TypeTag<HistoryEntry> tag) {
   return make_record(
       tag, {.name = "Release", .description = "An entry of the history: a release without its content"},
       base_fields<ReleaseInfo>(tag),
-      member<&HistoryEntry::previous_release>("version_before",
+      member<&HistoryEntry::previous_release>("previous_release",
                                             "In the changes of a revision: the previously published release; 0: none"),
       member<&HistoryEntry::gray_contents>(
           "gray_contents",
@@ -130,7 +130,7 @@ RecordDescriptor describe(TypeTag<DiffResponse> tag) {
 RecordDescriptor describe(TypeTag<ReleasesQuery> tag) {
   using T = ReleasesQuery;
   return make_record(tag, {}, flattened_member<&T::address>(address_path_descriptor()),
-                query_param<&T::release_number>("version", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
+                query_param<&T::release_number>("release", "This release instead of the latest", "3").schema(kPositiveIntegerSchema),
                 diff_query_param<&T::diff_range>(), diff_output_query_param<&T::output_format>(), flattened_member<&T::page>());
 }
 
@@ -182,11 +182,11 @@ RecordDescriptor describe(TypeTag<ReadRevisionRequest> tag) {
 RecordDescriptor describe(TypeTag<RevisionChanges> tag) {
   return make_record(
       tag, {.name = "RevisionChanges", .example = R"({"revision": 42, "changes": [
-                   {"address": "prod/order-service/default/application.yaml", "version": 3, "revision": 42,
+                   {"address": "prod/order-service/default/application.yaml", "release": 3, "revision": 42,
                     "deleted": false, "format": "yaml", "secret": false, "size": 20,
                     "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                     "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",
-                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z", "version_before": 2}]})"},
+                    "comment": "raise pool size", "time": "2026-01-02T03:04:05.678Z", "previous_release": 2}]})"},
       member<&RevisionChanges::revision>("revision"), member<&RevisionChanges::changes>("changes"),
       member<&RevisionChanges::gray_contents>("gray_contents", "The contents that gray releases got").omit_empty());
 }

@@ -110,7 +110,7 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
      .responses =
          {{{.status = 200,
             .description =
-                "Without parameters: the history, latest first; with version: one release; with diff: the differences",
+                "Without parameters: the history, latest first; with release: one release; with diff: the differences",
             .header_names = "X-Config-Source",
             .content_spec = R"({
        "application/json": {
@@ -118,7 +118,7 @@ inline constexpr Operation<ReleasesQuery, RawResponse> kReadReleases{
                               {"$ref": "#/components/schemas/ReleaseWithContent"},
                               {"$ref": "#/components/schemas/Diff"}]},
          "examples": {
-           "history": {"value": {"items": [{"address": "prod/order-service/default/application.yaml", "version": 3,
+           "history": {"value": {"items": [{"address": "prod/order-service/default/application.yaml", "release": 3,
              "revision": 42, "deleted": false, "format": "yaml", "secret": false, "size": 20,
              "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
              "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "author": "zhang",

@@ -17,7 +17,7 @@ RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
       query_param<&T::revision>("revision",
                              "Revert the changes of this revision; with place, only the changes in that place", "42"),
       query_param<&T::restore_point>("to", "Restore the place to its state as of this revision or time", R"("2026-01-02T03:04:05Z")"),
-      query_param<&T::release_number>("version", "If the place is a config: go back to this release", "2"),
+      query_param<&T::release_number>("release", "If the place is a config: go back to this release", "2"),
       query_param<&T::force>("force", "With revision: also configs that have changed since", "false"),
       query_param<&T::keep_passwords>("keep_passwords", "Keep the current values of passwords and encrypted values",
                                    "false"));
@@ -30,8 +30,8 @@ RecordDescriptor describe(TypeTag<GrayReleaseRef> tag) {
 RecordDescriptor describe(TypeTag<RollbackPreview> tag) {
   using T = RollbackPreview;
   return make_record(tag, {.name = "RollbackPreview", .example = R"({"revision": 44, "config_count": 1, "configs": [
-                   {"name": "prod/order-service/default/application.yaml", "difference": "keys", "left_version": 3,
-                    "right_version": 2, "keys": [{"key": "pool.size", "left": "3", "right": "10"}]}]})"},
+                   {"name": "prod/order-service/default/application.yaml", "difference": "keys", "left_release": 3,
+                    "right_release": 2, "keys": [{"key": "pool.size", "left": "3", "right": "10"}]}]})"},
                 member<&T::revision>("revision", "The value of previewed for the rollback"),
                 member<&T::config_count>("config_count", "The number of configs that would change"),
                 member<&T::configs>("configs", "The first 1000, with 50 keys each"),

@@ -52,7 +52,7 @@ inline constexpr Operation<WatchRequest, WatchResponse> kWatch{
             .header_names = "X-Config-Timeline X-Config-Revision X-Config-Forgotten",
             .content_spec = R"({"application/json": {"schema": {"$ref": "#/components/schemas/Changes"},
                          "example": {"revision": 42, "changes": [{"address": "prod/order-service/default/application.yaml",
-                           "version": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
+                           "release": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
                            "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3",
                            "format": "yaml", "secret": false, "size": 20, "deleted": false}]}},
                        "text/event-stream": {"schema": {"type": "string"},

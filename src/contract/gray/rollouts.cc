@@ -9,7 +9,7 @@ const Codec& get_codec(TypeTag<RolloutStatus::Phase>) {
 RecordDescriptor describe(TypeTag<RolloutStatus::ConfigRelease> tag) {
   using T = RolloutStatus::ConfigRelease;
   return make_record(tag, {}, member<&T::address>("address"),
-                member<&T::release_number>("version", "Its release, once the rollout is published").omit_empty());
+                member<&T::release_number>("release", "Its release, once the rollout is published").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<RolloutStatus> tag) {

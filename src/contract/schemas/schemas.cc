@@ -54,7 +54,7 @@ RecordDescriptor describe(TypeTag<SchemaViolation> tag) {
 
 RecordDescriptor describe(TypeTag<ViolatingConfig> tag) {
   using T = ViolatingConfig;
-  return make_record(tag, {}, member<&T::address>("address"), member<&T::release_number>("version").schema(kPositiveIntegerSchema),
+  return make_record(tag, {}, member<&T::address>("address"), member<&T::release_number>("release").schema(kPositiveIntegerSchema),
                 member<&T::problems>("problems", "The first 10 problems"));
 }
 
@@ -62,7 +62,7 @@ RecordDescriptor describe(TypeTag<PutSchemaResponse> tag) {
   using T = PutSchemaResponse;
   return make_record(
       tag, {.name = "SavedSchema", .example = R"({"pattern": "*/shop/*/application.yaml", "revision": 42,
-         "checked": 12, "unsatisfied": 1, "configs": [{"address": "prod/shop/default/application.yaml", "version": 7,
+         "checked": 12, "unsatisfied": 1, "configs": [{"address": "prod/shop/default/application.yaml", "release": 7,
            "problems": [{"line": 12, "column": 9, "message": "server.port must be an integer, not \"eighty\""}]}]})"},
       member<&T::pattern>("pattern"),
       member<&T::revision>("revision",

@@ -71,7 +71,7 @@ class Fake:
         release = Release(key, version, self.revision, content, comment)
         if not self.strikes("loses"):
             releases.append(release)
-        answer = 200, {}, json.dumps({"address": key, "version": release.version, "revision": release.revision}).encode()
+        answer = 200, {}, json.dumps({"address": key, "release": release.version, "revision": release.revision}).encode()
         if not self.strikes("forgets", 0.5):
             self._answered[name] = answer
         self._changed.notify_all()
@@ -87,7 +87,7 @@ class Fake:
             if not releases:
                 return 404, {}, b""
             release = releases[-2 if len(releases) > 1 and after < 0 and self.strikes("stale", 0.2) else -1]
-            headers = {"X-Config-Revision": release.revision, "X-Config-Version": release.version}
+            headers = {"X-Config-Revision": release.revision, "X-Config-Release": release.version}
             if release.content is None:
                 return 404, {**headers, "X-Config-Deleted": "true"}, b""
             return 200, headers, release.content
@@ -108,7 +108,7 @@ class Fake:
             told = [
                 {
                     "address": r.key,
-                    "version": r.version,
+                    "release": r.version,
                     "revision": r.revision,
                     "deleted": r.content is None,
                     "sha256": _sha256(r.content),
@@ -129,7 +129,7 @@ class Fake:
             items = [
                 {
                     "address": r.key,
-                    "version": r.version,
+                    "release": r.version,
                     "revision": r.revision,
                     "deleted": r.content is None,
                     "sha256": _sha256(r.content),

@@ -115,7 +115,7 @@ class Workload:
                 continue
             final[key] = [
                 Release(
-                    key, item["version"], item["revision"], None if item["deleted"] else item["sha256"], item["comment"]
+                    key, item["release"], item["revision"], None if item["deleted"] else item["sha256"], item["comment"]
                 )
                 for item in reversed(client.items(releases(key), limit=1000))
             ]
@@ -266,7 +266,7 @@ class Writer(_Client):
     def _answered(self, op, answer, in_doubt):
         if answer.status in (200, 201):
             body = answer.json()
-            op.version, op.revision = body["version"], body["revision"]
+            op.version, op.revision = body["release"], body["revision"]
             self._end(op, OK, answer)
             self._read[op.key] = op.revision if op.kind == "publish" else None
         elif answer.status == 412 or answer.status == 404 and op.kind == "delete":
@@ -412,5 +412,5 @@ class Streamer(Watcher):
 def told_release(change):
     """A notification about one config."""
     return Release(
-        change["address"], change["version"], change["revision"], None if change["deleted"] else change["sha256"]
+        change["address"], change["release"], change["revision"], None if change["deleted"] else change["sha256"]
     )

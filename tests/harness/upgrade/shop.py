@@ -110,7 +110,7 @@ class Shop:
         print(f"{stage}: {len(statuses)} requests over HTTP; ", end="")
         workload.group = self.group  # from here on, it asks each node directly
         new = self.admin.put(config(f"dev/{stage}/other/new"), "new", expect=201).json()
-        judge(self.group, workload, skipped_versions=new["version"] - 1)
+        judge(self.group, workload, skipped_versions=new["release"] - 1)
         self._stages.append(types.SimpleNamespace(name=stage, secret=secret, load=workload, history=workload.final()))
         self.check_data()
 

@@ -29,8 +29,8 @@ interface Props {
 
 // The texts to compare, if there are any. Of a published request: what it has changed then.
 function useSides({ request, config }: Props): { sides?: { before: string; after: string }; error?: Error | null } {
-  const { address: key, base_version: base } = config;
-  const version = config.delete ? 0 : (config.version ?? 0);
+  const { address: key, base_release: base } = config;
+  const version = config.delete ? 0 : (config.release ?? 0);
   const isWanted = request.status === "published" && !config.masked;
   const before = useQuery({ ...releaseQuery(parseKey(key), base), enabled: isWanted && base > 0 });
   const after = useQuery({ ...releaseQuery(parseKey(key), version), enabled: isWanted && version > 0 });
@@ -50,7 +50,7 @@ function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
   if (config.masked) return <Alert py="xs">{t("masked")}</Alert>;
   if (request.status === "withdrawn" && !sides) return <Text size="sm">{t("not_kept")}</Text>;
   if (!sides) return error ? <Failure error={error} /> : <Skeleton h={80} />;
-  const live = isClosed(request) ? config.base_version : config.published_version;
+  const live = isClosed(request) ? config.base_release : config.published_release;
   return (
     <Difference
       {...sides}
@@ -58,7 +58,7 @@ function Changed({ request, config, sides, error, ...comments }: ChangedProps) {
       format={config.format ?? "text"}
       beforeLabel={{ name: live > 0 ? t("live", { version: live }) : t("nothing") }}
       afterLabel={{
-        name: config.delete ? t("deletes") : config.version ? t("live", { version: config.version }) : t("proposed"),
+        name: config.delete ? t("deletes") : config.release ? t("live", { version: config.release }) : t("proposed"),
       }}
     />
   );
@@ -170,8 +170,8 @@ export function ConfigChange({ request, config, onShown }: Props & { onShown: ()
           <ConfigLink to={key} />
         </Text>
         {config.delete && <Badge color="caution">{t("deletes")}</Badge>}
-        {!config.delete && config.base_version === 0 && <Badge color="teal">{t("is_new")}</Badge>}
-        {config.format && config.base_version === 0 && (
+        {!config.delete && config.base_release === 0 && <Badge color="teal">{t("is_new")}</Badge>}
+        {config.format && config.base_release === 0 && (
           <Badge color="gray">{t("new_format", { after: config.format })}</Badge>
         )}
         {config.outdated && <Badge color="caution">{t("outdated")}</Badge>}

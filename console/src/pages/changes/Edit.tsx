@@ -32,8 +32,8 @@ function useStarted(request: OpenedRequest) {
           if (!config.outdated || !there || config.delete) return start;
           const contentOf = async (version: number) =>
             version > 0 ? (await client.ensureQueryData(releaseQuery(key, version))).content : "";
-          const [base, theirs] = await Promise.all([contentOf(config.base_version), contentOf(there.version)]);
-          return { ...start, text: join(base, theirs, start.text), joined: there.version };
+          const [base, theirs] = await Promise.all([contentOf(config.base_release), contentOf(there.release)]);
+          return { ...start, text: join(base, theirs, start.text), joined: there.release };
         }),
       );
     },

@@ -40,7 +40,7 @@ export function Publish({ request, mayEmergency, close }: Props) {
   const lacksApprovals = Boolean(request.approvals_missing); // automatic steps need them
   const rule = lacksApprovals ? withoutSteps(typed) : typed;
   // The other instances keep what is published.
-  const mayBeGray = request.configs.every((config) => !config.delete && config.published_version > 0);
+  const mayBeGray = request.configs.every((config) => !config.delete && config.published_release > 0);
   const [reason, setReason] = useState("");
   const isBlocked = !isLater && obstacles.length > 0;
   const isEmergency = isBlocked && mayEmergency && !isOutdated;

@@ -74,7 +74,7 @@ export function Configs({ from, to, rows, drafts, opened: chosen, open }: Props)
   const released = (config: Schemas["Config"] | undefined) =>
     config && (
       <>
-        {t("version", { version: config.version })} · <Time at={config.time} />
+        {t("version", { version: config.release })} · <Time at={config.time} />
       </>
     );
 

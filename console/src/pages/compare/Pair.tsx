@@ -22,7 +22,7 @@ import { useTarget } from "./useTarget";
 type Config = Schemas["Config"];
 
 function useContent(key: ConfigKey, config: Config | undefined, isWanted: boolean) {
-  const query = useQuery({ ...releaseQuery(key, config?.version ?? 0), enabled: config !== undefined && isWanted });
+  const query = useQuery({ ...releaseQuery(key, config?.release ?? 0), enabled: config !== undefined && isWanted });
   return { ...query, content: config ? query.data?.content : "" };
 }
 
@@ -80,11 +80,11 @@ export function Pair({ fromKey, toKey, from, to }: Props) {
   const format = from?.format ?? to?.format ?? "text";
   const wouldLeak = from?.secret === true && to?.secret !== true;
   const canTake = from !== undefined && !wouldLeak && target.mayEdit && (!draft || shown !== undefined);
-  const version = (config: Config | undefined) => (config ? t("version", { version: config.version }) : t("not_there"));
+  const version = (config: Config | undefined) => (config ? t("version", { version: config.release }) : t("not_there"));
   const notes: ReactNode[] = [
     wouldLeak && !isPromotion && target.mayEdit && t("secret_advice", { env: toKey.env }),
     draft && !shown && target.mayEdit && t("has_draft", { author: draft.author, env: toKey.env }),
-    shown && to && shown.base_version < to.version && t("outdated", { author: to.author, version: to.version }),
+    shown && to && shown.base_release < to.release && t("outdated", { author: to.author, version: to.release }),
   ].filter(Boolean);
   return (
     <Stack gap="xs">

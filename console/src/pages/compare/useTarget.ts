@@ -61,15 +61,15 @@ export function useTarget(key: ConfigKey, live: Schemas["Config"] | undefined) {
     const saved = await saveDraft(key, {
       text: content,
       format,
-      version: shown?.base_version ?? live?.version ?? 0,
+      version: shown?.base_release ?? live?.release ?? 0,
       draft: shown ? (text.data?.revision ?? null) : null,
     });
-    const { revision, base_version, md5 } = saved;
+    const { revision, base_release, md5 } = saved;
     await remember(
       {
         address: formatKey(key),
         format,
-        base_version,
+        base_release,
         revision,
         md5,
         size: content.length,

@@ -60,7 +60,7 @@ export function Actions({ configKey, newest, sheet, mayEdit, mayPublish, panels,
           {t(mayPublish && !isBlocked ? "publish" : "request")}
         </Button>
       )}
-      {mayPublish && newest && (newest.version > 1 || newest.deleted || rollout) && (
+      {mayPublish && newest && (newest.release > 1 || newest.deleted || rollout) && (
         <Button
           variant="default"
           leftSection={<IconArrowBackUp size={16} />}

@@ -29,7 +29,7 @@ function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | 
   return (
     <>
       <span>
-        {newest.deleted ? t("deleted") : t("version", { version: newest.version })} · {newest.author} ·{" "}
+        {newest.deleted ? t("deleted") : t("version", { version: newest.release })} · {newest.author} ·{" "}
         <Time at={newest.time} />
       </span>
       {newest.source && <Source source={newest.source} />}
@@ -42,7 +42,7 @@ function Facts({ configKey, newest }: { configKey: ConfigKey; newest: Release | 
           “{why}”
         </Text>
       )}
-      {!newest.deleted && <Readers configKey={configKey} version={newest.version} />}
+      {!newest.deleted && <Readers configKey={configKey} version={newest.release} />}
     </>
   );
 }

@@ -77,7 +77,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
     earlier &&
     (isChosenByUser || !wasRolledBack(releases, earlier)) &&
     !earlier.deleted &&
-    (earlier.md5 ? earlier.md5 !== live.md5 : earlier.version !== live.version) &&
+    (earlier.md5 ? earlier.md5 !== live.md5 : earlier.release !== live.release) &&
     may("publish", placeOfConfig(configKey));
   return (
     <div className={classes.columns}>
@@ -111,7 +111,7 @@ export function History({ configKey }: { configKey: ConfigKey }) {
                 leftSection={<IconRestore size={16} />}
                 onClick={() => setTarget(earlier)}
               >
-                {t("roll_back", { version: earlier.version })}
+                {t("roll_back", { version: earlier.release })}
               </Button>
             </Group>
           )}

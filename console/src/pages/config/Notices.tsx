@@ -209,15 +209,15 @@ export function Notices({
         <Notice color="caution" at={release.time} actions={mayEdit && choices({ release })}>
           {t(release.deleted ? "others_deletion" : "others_version", {
             author: release.author,
-            version: release.version,
+            version: release.release,
           })}
         </Notice>
       )}
       {other && !requests.some((request) => hasDraft(request, other)) && (
         <Notice color="blue" at={other.time} actions={mayEdit && choices({ draft: other })}>
-          {t(other.base_version === 0 ? "others_new_draft" : "others_draft", {
+          {t(other.base_release === 0 ? "others_new_draft" : "others_draft", {
             author: other.author,
-            version: other.base_version,
+            version: other.base_release,
           })}
         </Notice>
       )}
@@ -236,7 +236,7 @@ export function Notices({
           at={newest.time}
           actions={
             mayPublish &&
-            newest.version > 0 && <Action label={t("restore")} act={() => setPanel({ name: "roll-back" })} />
+            newest.release > 0 && <Action label={t("restore")} act={() => setPanel({ name: "roll-back" })} />
           }
         >
           {t("is_deleted", { author: newest.author })}

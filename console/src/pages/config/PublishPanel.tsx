@@ -88,13 +88,13 @@ export function PublishPanel({
       : await publishText(configKey, { text, format, comment, seen: origin, emergency, signal });
     followRollout({ rollout: done.rollout, published: [done] });
     // The text and its draft stay until the rollout is published: after a stop, they can be mended.
-    if (done.version === undefined) return close();
+    if (done.release === undefined) return close();
     // Its text, and more, is live now. One that was saved meanwhile stays.
     if (draft && !saved) await discardDraft(configKey, draft.revision).catch(() => undefined);
     if (draft) await noteDraft(client, configKey, null);
-    sheet.settle({ origin: { version: done.version, revision: done.revision, exists: true, text }, draft: null });
+    sheet.settle({ origin: { version: done.release, revision: done.revision, exists: true, text }, draft: null });
     void client.invalidateQueries({ queryKey: ["config"], predicate: (query) => query.meta?.["live"] !== false });
-    published({ version: done.version, before: newest && !newest.deleted ? newest.version : 0 });
+    published({ version: done.release, before: newest && !newest.deleted ? newest.release : 0 });
   };
 
   const submit = async (event: FormEvent<HTMLFormElement>) => {
@@ -206,7 +206,7 @@ export function PublishPanel({
           beforeLabel={{
             name: origin.exists ? t("live_version", { env, version: origin.version }) : t("nothing"),
           }}
-          afterLabel={{ name: t("new_version", { version: (newest?.version ?? 0) + 1 }) }}
+          afterLabel={{ name: t("new_version", { version: (newest?.release ?? 0) + 1 }) }}
           height="100%"
         />
       )}

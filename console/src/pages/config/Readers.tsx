@@ -26,8 +26,8 @@ function useReaders(configKey: ConfigKey, version: number, isQuick = false) {
     incomplete: useMissingNodes(counts?.missing_nodes, counts?.filling),
     states,
     all: totalOf(states),
-    current: using(items.filter((one) => !one.gray && one.version >= version)),
-    older: using(items.filter((one) => !one.gray && one.version < version)),
+    current: using(items.filter((one) => !one.gray && one.release >= version)),
+    older: using(items.filter((one) => !one.gray && one.release < version)),
     ofGray: (name: string) => using(items.filter((one) => one.gray === name)),
   };
 }

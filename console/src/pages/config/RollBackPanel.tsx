@@ -28,13 +28,13 @@ export function RollBackPanel({
   const rollout = useRollout(configKey);
   const page = useQuery(releasesQuery(configKey)).data;
   const releases = page?.items.filter(
-    (one) => !one.deleted && (newest.deleted || rollout !== undefined || one.version !== newest.version),
+    (one) => !one.deleted && (newest.deleted || rollout !== undefined || one.release !== newest.release),
   );
   const suggested = releases?.filter((one) => !wasRolledBack(page?.items ?? [], one));
   const target =
-    releases?.find((one) => one.version === chosen) ??
+    releases?.find((one) => one.release === chosen) ??
     suggested?.find((one) =>
-      rollout ? one.version === newest.version : newest.deleted || !one.md5 || one.md5 !== newest.md5,
+      rollout ? one.release === newest.release : newest.deleted || !one.md5 || one.md5 !== newest.md5,
     );
   return (
     <div
@@ -48,11 +48,11 @@ export function RollBackPanel({
           <NativeSelect
             label={t("to_version")}
             description={page?.next && t("older_in_history")}
-            value={target?.version ?? ""}
+            value={target?.release ?? ""}
             onChange={(event) => setChosen(Number(event.currentTarget.value))}
             data={[
               ...(target ? [] : [{ value: "", label: t("choose_version") }]),
-              ...releases.map(({ version, author, time, comment }) => ({
+              ...releases.map(({ release: version, author, time, comment }) => ({
                 value: String(version),
                 label: [t("version_by", { version, author }), exactTime(new Date(time)), comment]
                   .filter(Boolean)
@@ -62,7 +62,7 @@ export function RollBackPanel({
             ]}
           />
           {target ? (
-            <RollBack key={target.version} configKey={configKey} live={newest} target={target} close={close} />
+            <RollBack key={target.release} configKey={configKey} live={newest} target={target} close={close} />
           ) : (
             <Button variant="default" ml="auto" onClick={close}>
               {t("close")}

@@ -124,7 +124,7 @@ export function Workspace({ configKey, newest, opened }: Props) {
   };
   const setSecret = async (secret: boolean) => {
     if (!newest) return;
-    const { content } = await client.ensureQueryData(releaseQuery(configKey, newest.version));
+    const { content } = await client.ensureQueryData(releaseQuery(configKey, newest.release));
     await publishText(configKey, {
       text: content,
       format: newest.format,

@@ -99,7 +99,7 @@ export const saveDraft = (key: ConfigKey, { text, format, version, draft }: Savi
     api.PUT(drafts, {
       params: {
         path: key,
-        query: { format, base_version: version, empty: text.trim() === "" || undefined },
+        query: { format, base_release: version, empty: text.trim() === "" || undefined },
         header: still({ revision: draft ?? 0, exists: draft !== null }),
       },
       body: text,

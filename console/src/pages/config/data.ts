@@ -48,7 +48,7 @@ export const releasesQuery = (key: ConfigKey) => ({
 export const releaseQuery = (key: ConfigKey, version: number) => ({
   queryKey: ["config", formatKey(key), "release", version],
   queryFn: async () => {
-    const params = { path: key, query: { version, min_revision: known } };
+    const params = { path: key, query: { release: version, min_revision: known } };
     return (await ask(api.GET("/v1/releases/{env}/{app}/{cluster}/{name}", { params }))) as ReleaseWithContent;
   },
   staleTime: Infinity,

@@ -5,5 +5,5 @@ import type { TextKey } from "./texts";
 // "anna, version 13"
 export const nameOfTheirs = ({ release, draft }: Theirs, t: Translate<TextKey>) =>
   release
-    ? t("version_by", { version: release.version, author: release.author })
+    ? t("version_by", { version: release.release, author: release.author })
     : t("draft_by", { author: draft.author });

@@ -24,7 +24,7 @@ export interface Opened {
 
 export async function loadOrigin(client: QueryClient, key: ConfigKey, newest: Release | null): Promise<Origin> {
   if (!newest) return { version: 0, revision: 0, exists: false, text: "" };
-  const { version, revision, deleted } = newest;
+  const { release: version, revision, deleted } = newest;
   if (deleted) return { version, revision, exists: false, text: "" };
   return { version, revision, exists: true, text: (await client.ensureQueryData(releaseQuery(key, version))).content };
 }
@@ -36,7 +36,7 @@ export async function loadVersion(
   newest: Release | null,
 ): Promise<Origin> {
   if (version === 0) return loadOrigin(client, key, null);
-  if (newest?.version === version) return loadOrigin(client, key, newest);
+  if (newest?.release === version) return loadOrigin(client, key, newest);
   const { revision, content } = await client.ensureQueryData(releaseQuery(key, version));
   return { version, revision, exists: true, text: content };
 }
@@ -65,7 +65,7 @@ export async function open(
   }
   if (saved?.author === user) {
     const draft = await readDraft(key);
-    const origin = await loadVersion(client, key, saved.base_version, newest);
+    const origin = await loadVersion(client, key, saved.base_release, newest);
     return { text: draft.text, origin, draft, typed: null, kept: null, join };
   }
   const origin = await loadOrigin(client, key, newest);

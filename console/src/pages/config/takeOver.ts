@@ -28,7 +28,7 @@ export async function loadOffer(
     return { theirs, text: next.text, ancestor: origin.text, now: { origin: next } };
   }
   const draft = await readDraft(key);
-  const base = await loadVersion(client, key, theirs.draft.base_version, newest);
+  const base = await loadVersion(client, key, theirs.draft.base_release, newest);
   const isOlder = base.version < origin.version;
   return { theirs, text: draft.text, ancestor: isOlder ? base.text : origin.text, now: { draft } };
 }

@@ -25,13 +25,13 @@ export function useDraft(key: ConfigKey, sheet: Sheet, format: Format) {
       const {
         address: name,
         revision,
-        base_version,
+        base_release,
         md5,
       } = await saveDraft(key, { text, format, version: sheet.origin.version, draft: replaced });
       await noteDraft(client, key, {
         address: name,
         format,
-        base_version,
+        base_release,
         revision,
         md5,
         size: text.length,

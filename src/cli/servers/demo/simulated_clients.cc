@@ -45,7 +45,7 @@ ReceivedConfig evaluate_config(const DemoInstance& instance, const std::string& 
   if (!received.refusal.empty()) {
     received.message = tr("{} refuses the new content of {}: {}", instance.name, address, received.refusal);
   } else if (gray.empty()) {
-    received.message = tr("{} has release {} of {}", instance.name, config.header("X-Config-Version"), address);
+    received.message = tr("{} has release {} of {}", instance.name, config.header("X-Config-Release"), address);
   } else {
     received.message = tr("{} has the gray release {} of {}", instance.name, gray, address);
   }

@@ -25,13 +25,13 @@ class ReadConsistencyTest : public testing::Test {
   // All routes that read configs.
   static std::vector<std::string> reads() {
     return {kRead,
-            kRead + "?version=1",
+            kRead + "?release=1",
             "/v1/configs",
             "/v1/configs?prefix=a",
             "/v1/drafts/dev/shop/default/a",
             "/v1/drafts",
             "/v1/releases/dev/shop/default/a",
-            "/v1/releases/dev/shop/default/a?version=1",
+            "/v1/releases/dev/shop/default/a?release=1",
             "/v1/releases/dev/shop/default/a?diff=1..published",
             "/v1/export/dev",
             "/v1/cluster",

@@ -84,7 +84,7 @@ http::Response content_response(const http::Request& request, ReleasePtr release
   http::Response response(not_modified ? 304 : 200);
   response.add_header("ETag", release->etag)
       .add_header("X-Config-Revision", Digits(release->revision))
-      .add_header("X-Config-Version", Digits(release->number));
+      .add_header("X-Config-Release", Digits(release->number));
   if (not_modified) return response;
   response.add_header_lines(format_header_lines(release->format));
   if (release->secret || release->is_revealed) response.add_header("X-Config-Secret", "true");

@@ -173,7 +173,7 @@ Error newer_change_error(const ImportFile& file) {
         errors::ImportReleaseComment{.comment = escape_unprintable(latest.comment, kMaxQuotedCommentBytes)});
   error.details_json = json::serialize(json::object{{"address", latest.address_text},
                                                {"revision", latest.revision},
-                                               {"version", latest.number},
+                                               {"release", latest.number},
                                                {"deleted", latest.deleted},
                                                {"author", latest.author},
                                                {"comment", latest.comment},

@@ -32,7 +32,7 @@ LatestChange describe_latest_change(ApplyContext& context, const std::string& ad
   return {.message = std::move(change),
           .members = {{"address", address},
                       {"revision", rows.get_bool(2) ? 0 : rows.get_uint(1)},
-                      {"version", rows.get_uint(0)},
+                      {"release", rows.get_uint(0)},
                       {"deleted", rows.get_bool(2)},
                       {"author", author},
                       {"comment", comment},
@@ -95,7 +95,7 @@ Result<> check_draft_precondition(ApplyContext& context, const log::Precondition
 Result<> check_draft_base_unchanged(ApplyContext& context, const Draft& draft, const std::optional<LatestRelease>& current) {
   if (draft.base_release == (is_published(current) ? current->number : 0)) return {};
   auto [change, details] = describe_latest_change(context, draft.address);
-  details["base_version"] = draft.base_release;
+  details["base_release"] = draft.base_release;
   const LocalizedMessage base = draft.base_release == 0 ? LocalizedMessage(errors::DraftBaseNone{})
                                               : errors::DraftBaseVersion{.version = draft.base_release};
   return fail(errors::DraftBaseChanged{.key = draft.address, .base = base, .change = change}, to_json_string(details));

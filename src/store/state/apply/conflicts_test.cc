@@ -46,7 +46,7 @@ TEST_F(Conflicts, RejectADraftBasedOnAnOlderRelease) {
   run_ok(hotfix());
   EXPECT_THAT(refusal(publish_draft("a: 2\n")), AllOf(HasReason("draft_base_version", {{"version", 1}}),
                                                       HasReason("change_published", {{"author", "li"}, {"version", 2}}),
-                                                      HasSubstr("ticket 7"), HasSubstr("\"base_version\":1")));
+                                                      HasSubstr("ticket 7"), HasSubstr("\"base_release\":1")));
   EXPECT_EQ(find_release(kAddress)->content.unchecked_bytes(), "a: hotfix\n");
   EXPECT_TRUE(queries.get_draft(make_address(kAddress)));
 }

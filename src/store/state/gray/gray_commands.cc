@@ -96,7 +96,7 @@ Result<> check_can_expand(ApplyContext& context, const GrayRelease& gray, const 
     return fail(
         errors::GrayBaseChanged{
             .key = address, .name = gray.name, .base_version = gray.base_release, .version = current.number},
-        to_json_string({{"address", address}, {"base_version", gray.base_release}, {"version", current.number}}));
+        to_json_string({{"address", address}, {"base_release", gray.base_release}, {"release", current.number}}));
   }
   return check_schemas_unchanged(context, address, std::max(schema_revision, gray.content_revision));
 }

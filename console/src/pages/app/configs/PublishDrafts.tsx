@@ -36,7 +36,7 @@ function DraftDifference({ draft, config }: Drafted) {
       before={published?.content ?? ""}
       after={saved?.content ?? ""}
       format={draft.format}
-      beforeLabel={{ name: config ? t("published_version", { version: config.version }) : t("nothing_published") }}
+      beforeLabel={{ name: config ? t("published_version", { version: config.release }) : t("nothing_published") }}
       afterLabel={{ name: t("draft_of", { author: draft.author }) }}
       height="22rem"
     />
@@ -120,8 +120,8 @@ export default function PublishDrafts({ items, close }: { items: Drafted[]; clos
                 <Text size="xs" c="dimmed" className="ellipsis">
                   {draft.author} · <Time at={draft.time} />
                 </Text>
-                {config && draft.base_version < config.version && (
-                  <Badge color="caution">{t("old_base", { version: draft.base_version })}</Badge>
+                {config && draft.base_release < config.release && (
+                  <Badge color="caution">{t("old_base", { version: draft.base_release })}</Badge>
                 )}
               </Group>
               {config?.secret ? <Alert py="xs">{t("secret_hidden")}</Alert> : <DraftDifference {...item} />}

@@ -31,7 +31,7 @@ export function FirstRequest({ app, environment }: { app: string; environment: s
       role="status"
     >
       <Text size="sm">
-        {t("last", { address: last.ip, name: parseKey(last.address).name, version: last.version })} {incomplete}
+        {t("last", { address: last.ip, name: parseKey(last.address).name, version: last.release })} {incomplete}
       </Text>
       <States counts={countStates(programsOf(found))} />
     </Alert>

@@ -61,7 +61,7 @@ export function ConfigCell({ configKey, place, marks, mayEdit }: Props) {
             <span className={classes.heard}>{t("open", names)} </span>
             {config ? (
               <span>
-                {t("release", { version: config.version })}
+                {t("release", { version: config.release })}
                 <span className={classes.when}>
                   {" "}
                   · <Time at={config.time} />

@@ -40,7 +40,7 @@ async function prepare(client: QueryClient, edit: Edit, user: string) {
   const format = opened.draft?.format ?? (newest && !newest.deleted ? newest.format : edit.format);
   // A cluster's config replaces the default one as a whole, so it needs all of its keys.
   const isCopy = fallback && !opened.origin.exists && !opened.draft;
-  const copied = isCopy ? await client.fetchQuery(releaseQuery(parseKey(fallback.address), fallback.version)) : undefined;
+  const copied = isCopy ? await client.fetchQuery(releaseQuery(parseKey(fallback.address), fallback.release)) : undefined;
   const text = await withValue(copied?.content ?? opened.text, format, edit, edit.value, edit.isQuoted);
   return text === undefined ? null : { opened: { ...opened, text }, format, isCopy };
 }

@@ -27,7 +27,7 @@ const isReadable = (one: Content) => hasKeys(one.format) && one.md5 !== "" && !(
 async function read(content: Content): Promise<string> {
   const path = parseKey(content.address);
   noteRevision(content.revision);
-  if ("version" in content) return (await releaseQuery(path, content.version).queryFn()).content;
+  if ("release" in content) return (await releaseQuery(path, content.release).queryFn()).content;
   if (!("percent" in content)) return (await readDraft(path)).text;
   const query = { gray: content.name, min_revision: content.revision };
   const params = { path, query, header: { "X-Config-Values": "encrypted" as const } };
@@ -40,7 +40,7 @@ const load = (client: QueryClient, content: Content): Promise<Values> =>
     queryKey: [
       "values",
       content.format,
-      "version" in content ? content.sha256 : [content.address, content.revision, content.md5],
+      "release" in content ? content.sha256 : [content.address, content.revision, content.md5],
     ],
     queryFn: async () => valuesOf(await read(content), content.format),
     staleTime: Infinity,

@@ -23,7 +23,7 @@ export function GrayActions({ gray, withPromote = true }: { gray: Gray; withProm
 
   const promote = useMutation({
     mutationFn: () => promoteGray(gray),
-    onSuccess: ({ version = 0 }) => notifyDone(t("promoted", { version })),
+    onSuccess: ({ release: version = 0 }) => notifyDone(t("promoted", { version })),
     onError: notifyFailed,
     onSettled: show,
   });

@@ -18,7 +18,7 @@ import { texts } from "./texts";
 function Changed({ gray, newest }: { gray: Gray; newest: Release }) {
   const t = useTexts(texts);
   const text = useQuery(grayTextQuery(gray));
-  const live = useQuery({ ...releaseQuery(parseKey(gray.address), newest.version), enabled: !newest.deleted });
+  const live = useQuery({ ...releaseQuery(parseKey(gray.address), newest.release), enabled: !newest.deleted });
   const failed = [text, live].find((query) => query.error);
   if (failed) return <Failure error={failed.error} retry={() => void failed.refetch()} />;
   if (text.data === undefined || (!newest.deleted && !live.data)) return <Skeleton h={80} />;
@@ -27,7 +27,7 @@ function Changed({ gray, newest }: { gray: Gray; newest: Release }) {
       before={live.data?.content ?? ""}
       after={text.data}
       format={gray.format}
-      beforeLabel={{ name: newest.deleted ? t("nothing") : t("published_version", { version: newest.version }) }}
+      beforeLabel={{ name: newest.deleted ? t("nothing") : t("published_version", { version: newest.release }) }}
       afterLabel={{ name: gray.name }}
       height="24rem"
     />

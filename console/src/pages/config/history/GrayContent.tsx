@@ -24,7 +24,7 @@ export function GrayContent({ configKey, gray, base, height }: Props) {
   const t = useTexts(texts);
   const [isRevealed, reveal] = useRevealed(formatKey(configKey));
   const enabled = isRevealed || !base.secret;
-  const old = useQuery({ ...releaseQuery(configKey, base.version), enabled });
+  const old = useQuery({ ...releaseQuery(configKey, base.release), enabled });
   const now = useQuery({ ...grayTextQuery({ ...gray, name: `@${gray.revision}` }), enabled });
 
   if (!enabled) return <Masked configKeys={[configKey]} reveal={reveal} />;
@@ -36,7 +36,7 @@ export function GrayContent({ configKey, gray, base, height }: Props) {
       before={old.data.content}
       after={now.data ?? ""}
       format={base.format}
-      beforeLabel={{ name: t("version_in", { env: configKey.env, version: base.version }) }}
+      beforeLabel={{ name: t("version_in", { env: configKey.env, version: base.release }) }}
       afterLabel={{ name: t("gray", { name: gray.name }) }}
       height={height}
     />

@@ -24,9 +24,9 @@ type T = Translate<"nothing" | "deletion" | "deletion_in" | "version" | "version
 
 function sideOf(release: Release | undefined, env: string, t: T) {
   if (!release) return { name: t("nothing") };
-  const what: ReactNode = release.deleted ? t("deletion") : t("version", { version: release.version });
+  const what: ReactNode = release.deleted ? t("deletion") : t("version", { version: release.release });
   return {
-    name: release.deleted ? t("deletion_in", { env }) : t("version_in", { env, version: release.version }),
+    name: release.deleted ? t("deletion_in", { env }) : t("version_in", { env, version: release.release }),
     title: (
       <Group gap={8}>
         <EnvironmentBadge name={env} size="sm" />
@@ -47,8 +47,8 @@ export function Releases({ configKey, before, after, height }: Props) {
   const [isRevealed, reveal] = useRevealed(formatKey(configKey));
   const isMasked = !isRevealed && (after.secret || before?.secret === true);
   const wanted = (release: Release | undefined) => release !== undefined && !release.deleted && !isMasked;
-  const old = useQuery({ ...releaseQuery(configKey, before?.version ?? 0), enabled: wanted(before) });
-  const now = useQuery({ ...releaseQuery(configKey, after.version), enabled: wanted(after) });
+  const old = useQuery({ ...releaseQuery(configKey, before?.release ?? 0), enabled: wanted(before) });
+  const now = useQuery({ ...releaseQuery(configKey, after.release), enabled: wanted(after) });
 
   if (isMasked) return <Masked configKeys={[configKey]} reveal={reveal} />;
   const failed = [old, now].find((query) => query.error && !query.data);

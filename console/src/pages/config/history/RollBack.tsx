@@ -49,7 +49,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
   const [keep, setKeep] = useState(false);
   const query = previewQuery({
     place: formatKey(configKey),
-    version: target.version,
+    release: target.release,
     keep_passwords: keep || undefined,
   });
   const preview = useQuery({ ...query, queryKey: [...query.queryKey, live.revision], retry: false });
@@ -61,9 +61,9 @@ export function RollBack({ configKey, live, target, close }: Props) {
     setBusy(true);
     setError(undefined);
     try {
-      if (way === "request") return await propose(target.version, comment, live, keep);
-      if (way === "emergency") await rollBack(target.version, "", live, comment, keep);
-      else await rollBack(target.version, comment, live, undefined, keep);
+      if (way === "request") return await propose(target.release, comment, live, keep);
+      if (way === "emergency") await rollBack(target.release, "", live, comment, keep);
+      else await rollBack(target.release, comment, live, undefined, keep);
       close();
     } catch (refusal) {
       if (isConflict(refusal)) await askAgain();
@@ -77,9 +77,9 @@ export function RollBack({ configKey, live, target, close }: Props) {
     request: inGeneral("request_title"),
     emergency: inGeneral("emergency_reason"),
   }[way];
-  const now = t("roll_back_now", { env, version: target.version });
+  const now = t("roll_back_now", { env, version: target.release });
   return (
-    <Stack gap="sm" component="section" aria-label={t("roll_back", { version: target.version })}>
+    <Stack gap="sm" component="section" aria-label={t("roll_back", { version: target.release })}>
       <Title order={2}>{t("roll_back_question", { env })}</Title>
       {notes.length > 0 && (
         <Alert color={way === "emergency" ? "caution" : "blue"} py="xs">
@@ -101,7 +101,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
       )}
       {live.revision !== seen && (
         <Alert color="yellow" role="alert" py="xs">
-          {t("changed", { version: live.version, author: live.author })}
+          {t("changed", { version: live.release, author: live.author })}
           <Button size="xs" variant="default" ml="sm" onClick={() => setSeen(live.revision)}>
             {t("go_on")}
           </Button>

@@ -40,7 +40,7 @@ function Version({ release, isLive }: { release: Release; isLive: boolean }) {
     <>
       <Group gap={6}>
         <Text size="sm" fw={600}>
-          {release.deleted ? t("deletion") : t("version", { version: release.version })}
+          {release.deleted ? t("deletion") : t("version", { version: release.release })}
         </Text>
         {isLive && (
           <Badge size="sm" color="teal">
@@ -120,7 +120,7 @@ export function Versions({ releases, chosen, shownGray, ticked, open, tick, more
   return (
     <ul className={classes.list} aria-label={t("versions")}>
       {releases.flatMap((release, index) => {
-        const name = release.deleted ? t("deletion") : t("version", { version: release.version });
+        const name = release.deleted ? t("deletion") : t("version", { version: release.release });
         const id = idOf(releases, release);
         const isShown = release === chosen?.after || release === chosen?.before;
         const grays = (release.gray_contents ?? []).map((gray) => (

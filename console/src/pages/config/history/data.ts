@@ -25,11 +25,11 @@ export interface Chosen {
 // Names a release in an address. It is the revision, because a deletion has the version of the release before it. The
 // history that a migration has brought shares one revision, so these releases have their negated version.
 export function idOf(releases: readonly Release[], release: Release): number {
-  return releases.find((one) => one.revision === release.revision) === release ? release.revision : -release.version;
+  return releases.find((one) => one.revision === release.revision) === release ? release.revision : -release.release;
 }
 
 export const indexOf = (releases: readonly Release[], id: number | undefined) =>
-  releases.findIndex((one) => one.revision === id || -one.version === id);
+  releases.findIndex((one) => one.revision === id || -one.release === id);
 
 export function choose(releases: readonly Release[], id?: number, base?: number): Chosen | undefined {
   const index = Math.max(indexOf(releases, id), 0);
@@ -42,5 +42,5 @@ export function choose(releases: readonly Release[], id?: number, base?: number)
 }
 
 // Whether a later rollback went back past this release. The console never suggests such a release; users can choose it.
-export const wasRolledBack = (releases: readonly Release[], { version }: Release) =>
-  releases.some((later) => later.version > version && (later.rolled_back_from ?? Infinity) < version);
+export const wasRolledBack = (releases: readonly Release[], { release: version }: Release) =>
+  releases.some((later) => later.release > version && (later.rolled_back_from ?? Infinity) < version);

@@ -17,14 +17,14 @@ export function useRollBack(key: ConfigKey) {
   const askAgain = () => client.invalidateQueries({ predicate: (query) => query.meta?.["live"] !== false });
 
   const undo = async (live: Release, revision: number, emergency: string | undefined) => {
-    const comment = t("undo_comment", { version: live.version });
+    const comment = t("undo_comment", { version: live.release });
     const seen = { revision, exists: true };
     if (live.deleted) {
       await deleteConfig(key, "", seen, emergency);
       notifyDone(t("undone_deleted"));
     } else {
-      await rollBack(key, live.version, comment, seen, emergency);
-      notifyDone(t("undone", { version: live.version }));
+      await rollBack(key, live.release, comment, seen, emergency);
+      notifyDone(t("undone", { version: live.release }));
     }
     await askAgain();
   };
@@ -32,13 +32,13 @@ export function useRollBack(key: ConfigKey) {
   return {
     askAgain,
     propose: async (version: number, title: string, live: Release, keep = false) => {
-      const target = { place: formatKey(key), version, keep_passwords: keep || undefined };
+      const target = { place: formatKey(key), release: version, keep_passwords: keep || undefined };
       const { number } = await proposeRollback(target, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },
     rollBack: async (version: number, comment: string, live: Release, emergency?: string, keep = false) => {
       if (keep) {
-        const target = { place: formatKey(key), version, keep_passwords: true };
+        const target = { place: formatKey(key), release: version, keep_passwords: true };
         await rollBackTarget(target, live, comment, emergency);
         await askAgain();
         return notifyDone(t("kept_passwords", { version }));
@@ -47,7 +47,7 @@ export function useRollBack(key: ConfigKey) {
       const done = await rollBack(key, version, comment, seen, emergency);
       await askAgain();
       if (done.unchanged) return notifyDone(t("stays", { version }));
-      notifyDone(t("rolled_back", { from: version, version: done.version ?? 0 }), {
+      notifyDone(t("rolled_back", { from: version, version: done.release ?? 0 }), {
         label: t("undo"),
         act: () => void undo(live, done.revision, emergency).catch(notifyFailed),
       });

@@ -10,14 +10,14 @@ import type { BlameColumn } from "../../../editor/types";
 import type { Origin } from "../open";
 
 function labelOf(change: Change, isPhone: boolean) {
-  if (change.unknown || !change.time) return `≤ ${change.version}`;
+  if (change.unknown || !change.time) return `≤ ${change.release}`;
   return isPhone ? (writerOf(change) ?? "") : `${dayOf(new Date(change.time))} ${writerOf(change)}`;
 }
 
 // Who changed the lines of the release on which the text is based.
 export function useBlame(key: ConfigKey, { version, revision, exists, text }: Origin, isWanted: boolean) {
   const enabled = isWanted && exists;
-  const params = { path: key, query: { version, min_revision: revision } };
+  const params = { path: key, query: { release: version, min_revision: revision } };
   const { data, error, isLoading } = useQuery({
     queryKey: ["config", formatKey(key), "blame", version],
     queryFn: () => ask(api.GET("/v1/blame/{env}/{app}/{cluster}/{name}", { params })),

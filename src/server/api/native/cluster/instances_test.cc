@@ -19,11 +19,11 @@ TEST(Instances, ReturnTheVersionOfEachClient) {
   auto instance = instances(api, "?address=dev/shop/default/a.yaml").at(0).as_object();
   EXPECT_EQ(instance.at("client").as_string(), "shop/1");
   EXPECT_EQ(instance.at("protocol").as_string(), "config-center");
-  EXPECT_EQ(instance.at("version").as_int64(), 1);
+  EXPECT_EQ(instance.at("release").as_int64(), 1);
   EXPECT_FALSE(instance.at("behind").as_bool());
   api.put(kKey, "a: 2\n");
   instance = instances(api, "?prefix=dev/").at(0).as_object();
-  EXPECT_EQ(instance.at("version").as_int64(), 1);
+  EXPECT_EQ(instance.at("release").as_int64(), 1);
   EXPECT_TRUE(instance.at("behind").as_bool());
   api.get(kKey, {{"User-Agent", "shop/1"}, {"X-Config-Instance", "shop-1"}});
   EXPECT_FALSE(instances(api).at(0).at("behind").as_bool());

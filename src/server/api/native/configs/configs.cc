@@ -81,7 +81,7 @@ Task<Result<http::Response>> read_gray(service::ServiceContext& services, servic
 
 Task<Result<http::Response>> read_by_release_number(service::ServiceContext& services, service::RequestContext ctx, http::Request& request) {
   CO_TRY(const ConfigAddress address, parse_config_address(request));
-  CO_TRY(const ReleaseNumber release_number, parse_uint(request.query_param("version").value_or(""), "version"));
+  CO_TRY(const ReleaseNumber release_number, parse_uint(request.query_param("release").value_or(""), "release"));
   CO_TRY(auto release, co_await service::read_release(services, ctx, address, release_number));
   http::Response response = content_response(request, std::move(release.value));
   set_result_source_header(release.source, response);
@@ -263,11 +263,11 @@ void add_config_routes(RouteRegistry& routes) {
         const bool events = accepts_event_stream(request);
         if (!events && !request.target.contains('?') && request.header(http::kAvailableDictionaryHeader).empty())
           return make_ready_task(read_now(services, request));
-        if (const auto valid = validate_read_query_names(request, {"version", "after", "wait", "gray"}); !valid) {
+        if (const auto valid = validate_read_query_names(request, {"release", "after", "wait", "gray"}); !valid) {
           return make_ready_task(http::Response::error(valid.error(), request.request_id));
         }
         if (request.query_param("gray")) return by_gray(request);
-        if (request.query_param("version")) {
+        if (request.query_param("release")) {
           if (!events && !request.query_param("after") && !request.query_param("wait")) return by_release_number(request);
           return make_ready_task(http::Response::error(errors::VersionWithWaiting{}, request.request_id));
         }

@@ -26,14 +26,14 @@ TEST(Configs, ReturnsPublishedVersionsWithHeaders) {
   ASSERT_EQ(published.status, 201u) << published.body();
   EXPECT_EQ(json_body(published).size(), 5u);
   EXPECT_EQ(json_body(published).at("address").as_string(), "dev/shop/default/application.yaml");
-  EXPECT_EQ(json_body(published).at("version").as_int64(), 1);
+  EXPECT_EQ(json_body(published).at("release").as_int64(), 1);
   EXPECT_EQ(api.put(kConfig, "a: 2\n").status, 200u);
 
   const auto read = api.get(kConfig);
   EXPECT_EQ(read.status, 200u);
   EXPECT_EQ(read.body(), "a: 2\n");
   EXPECT_EQ(read.header("Content-Type"), media_type(Format::yaml));
-  EXPECT_EQ(read.header("X-Config-Version"), "2");
+  EXPECT_EQ(read.header("X-Config-Release"), "2");
   EXPECT_EQ(read.header("X-Config-Format"), "yaml");
   EXPECT_EQ(read.header("X-Config-Md5"), md5_hex("a: 2\n"));
   EXPECT_EQ(read.header("ETag"), "\"" + std::string(read.header("X-Config-Revision")) + "\"");
@@ -56,8 +56,8 @@ TEST(Configs, MarksSecretConfigsInAllResponses) {
   };
   EXPECT_TRUE(secret("/v1/configs?environment=dev"));
   EXPECT_TRUE(secret("/v1/releases/dev/shop/default/application.yaml"));
-  EXPECT_TRUE(json_body(api.get("/v1/releases/dev/shop/default/application.yaml?version=2")).at("secret").as_bool());
-  EXPECT_TRUE(json_body(api.get("/v1/releases/dev/shop/default/application.yaml?version=1")).at("secret").as_bool())
+  EXPECT_TRUE(json_body(api.get("/v1/releases/dev/shop/default/application.yaml?release=2")).at("secret").as_bool());
+  EXPECT_TRUE(json_body(api.get("/v1/releases/dev/shop/default/application.yaml?release=1")).at("secret").as_bool())
       << "also what was published before";
   ASSERT_EQ(api.put("/v1/drafts/dev/shop/default/application.yaml", "a: 3\n").status, 200u);
   ASSERT_EQ(api.put(std::string(kConfig) + "?from=draft&secret=false", "").status, 200u);
@@ -108,7 +108,7 @@ TEST(Configs, ReturnsTheRevisionOfADeletion) {
   api.put(kConfig, "a: 1\n");
   const auto deleted = api.send(Method::delete_, std::string(kConfig) + "?comment=away");
   ASSERT_EQ(deleted.status, 200u) << deleted.body();
-  EXPECT_EQ(json_body(deleted).at("version").as_int64(), 1);
+  EXPECT_EQ(json_body(deleted).at("release").as_int64(), 1);
   const auto read = api.get(kConfig);
   EXPECT_EQ(read.status, 404u);
   EXPECT_EQ(read.header("X-Config-Deleted"), "true");
@@ -151,11 +151,11 @@ TEST(Configs, MarksRepeatedRequests) {
 
 TEST(Configs, NamesUnknownQueryParameters) {
   TestApi api;
-  const auto rejection = api.get(std::string(kConfig) + "?versoin=1");
+  const auto rejection = api.get(std::string(kConfig) + "?relaese=1");
   EXPECT_EQ(rejection.status, 400u);
-  EXPECT_THAT(error_message(rejection), HasReason("query_parameter_mistyped", {{"near", "version"}}));
-  for (const char* query : {"?wait=1s", "?after=x", "?after=-1", "?after=1&wait=6m", "?after=1&wait=30", "?version=x",
-                            "?version=1&after=1"})
+  EXPECT_THAT(error_message(rejection), HasReason("query_parameter_mistyped", {{"near", "release"}}));
+  for (const char* query : {"?wait=1s", "?after=x", "?after=-1", "?after=1&wait=6m", "?after=1&wait=30", "?release=x",
+                            "?release=1&after=1"})
     EXPECT_EQ(api.get(std::string(kConfig) + query).status, 400u) << query;
 }
 
@@ -208,7 +208,7 @@ TEST(Drafts, SavesReadsPublishesAndDiscards) {
   const auto draft = api.get(kDraft);
   EXPECT_EQ(draft.body(), "a: 1\n");
   EXPECT_EQ(draft.header("ETag"), '"' + response_revision(saved) + '"');
-  EXPECT_EQ(draft.header("X-Config-Base-Version"), "0");
+  EXPECT_EQ(draft.header("X-Config-Base-Release"), "0");
   EXPECT_EQ(json_body(api.get("/v1/drafts")).at("items").as_array()[0].as_object().at("size").to_number<int>(), 5);
   EXPECT_EQ(api.put(std::string(kConfig) + "?from=draft", "not empty").status, 400u);
   EXPECT_EQ(api.put(std::string(kConfig) + "?from=draft", "").status, 201u);
@@ -220,9 +220,9 @@ TEST(Releases, ReturnsHistorySingleReleasesAndDifferences) {
   api.put(std::string(kConfig) + "?comment=first", "a: 1\nb: 2\n");
   api.put(kConfig, "a: 1\nb: 3\n");
   const auto history = json_body(api.get(std::string(kReleases) + "?limit=1"));
-  EXPECT_EQ(history.at("items").as_array()[0].as_object().at("version").to_number<int>(), 2);
+  EXPECT_EQ(history.at("items").as_array()[0].as_object().at("release").to_number<int>(), 2);
   EXPECT_TRUE(history.contains("next"));
-  const auto release = json_body(api.get(std::string(kReleases) + "?version=1"));
+  const auto release = json_body(api.get(std::string(kReleases) + "?release=1"));
   EXPECT_EQ(release.at("content").as_string(), "a: 1\nb: 2\n");
   EXPECT_EQ(release.at("comment").as_string(), "first");
   const auto diff = api.get(std::string(kReleases) + "?diff=1..published");

@@ -49,7 +49,7 @@ std::optional<CompressionDictionary> parse_dictionary_headers(const http::Reques
   CompressionDictionary dictionary{.sha256 = to_hex(*hash), .release_number = std::nullopt};
   const std::string_view id = request.header(http::kDictionaryIdHeader);
   if (id.size() > 2 && id.front() == '"' && id.back() == '"') {
-    if (const auto version = parse_uint(id.substr(1, id.size() - 2), "version")) dictionary.release_number = *version;
+    if (const auto version = parse_uint(id.substr(1, id.size() - 2), "release")) dictionary.release_number = *version;
   }
   return dictionary;
 }

@@ -22,7 +22,7 @@ Task<Result<http::Response>> get_draft(service::ServiceContext& services, const 
   http::Response response(not_modified ? 304 : 200);
   response.add_header("ETag", http::format_etag(tag))
       .add_header("X-Config-Revision", revision)
-      .add_header("X-Config-Base-Version", std::to_string(draft.base_release));
+      .add_header("X-Config-Base-Release", std::to_string(draft.base_release));
   if (not_modified) co_return response;
   if (draft.secret) response.add_header("X-Config-Secret", "true");
   mark_untrusted_content(response, media_type(draft.format))

@@ -146,7 +146,7 @@ Task<Result<http::Response>> history_page(service::ServiceContext& services, con
 Task<Result<http::Response>> get_releases(service::ServiceContext& services, const service::RequestContext& ctx,
                                           contract::ReleasesQuery query, http::Request& request) {
   if (query.release_number) {
-    CO_TRYV(validate_releases_query(request, {"version"}));
+    CO_TRYV(validate_releases_query(request, {"release"}));
     co_return co_await get_release(services, ctx, query.address, *query.release_number);
   }
   if (query.diff_range) {

@@ -108,6 +108,7 @@ TEST_F(Watch, ReturnsTheChangesOfSeveralConfigsOldestFirst) {
             boost::json::serialize(boost::json::object{{"address", "dev/shop/default/a"},
                                                        {"key", "dev/shop/default/a"},
                                                        {"revision", std::stoull(a)},
+                                                       {"release", 1},
                                                        {"version", 1},
                                                        {"format", "text"},
                                                        {"secret", false},

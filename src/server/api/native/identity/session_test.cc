@@ -125,7 +125,7 @@ TEST_F(SessionApi, ReadsAConfigWithTheCookie) {
   ASSERT_EQ(api.put("/v1/configs/dev/a/b/c.txt", "content").status, 201u);
   const std::string cookie = log_in();
   EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", cookie).body(), "content");
-  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt?version=1", cookie).body(), "content");
+  EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt?release=1", cookie).body(), "content");
   EXPECT_EQ(by_cookie(Method::get, "/v1/configs/dev/a/b/c.txt", "config-center-other=x").status, 401u);
 }
 
