@@ -47,7 +47,7 @@ async function fill(node: Server, said: Words, setMinutesAgo: (minutes: number) 
     const token = await node.logIn(name, "a password of pictures");
     return (method: string, path: string, body: string | object) => node.ask(method, path, body, token);
   };
-  await node.addApplication("petclinic", { team: "samples", readers: ["spring-boot"] });
+  await node.addApplication("petclinic", { team: "samples", parsers: ["spring-boot"] });
   await node.addApplication("shop", { team: "retail" });
   const anna = await user(
     "anna",

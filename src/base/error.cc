@@ -273,7 +273,7 @@ std::optional<Error> error_from_json(const boost::json::value& json) {
 
 boost::json::object error_to_problem_json(const Error& error) {
   boost::json::object problem{{"message", error.message}};
-  if (!error.reason.empty()) problem["sentence"] = ErrorValue(error).json();
+  if (!error.reason.empty()) problem["localized_message"] = ErrorValue(error).json();
   for (const auto& member : parse_error_details(error))
     problem[member.key()] = member.value();
   return problem;
@@ -281,7 +281,7 @@ boost::json::object error_to_problem_json(const Error& error) {
 
 Error error_from_problem_json(const boost::json::value& problem) {
   return decode_untrusted_error(Code::invalid_argument, member_or_null(problem, "message"),
-                        member_or_null(problem, "sentence"));
+                        member_or_null(problem, "localized_message"));
 }
 
 LocalizedMessage make_localized_message(std::string_view reason, std::initializer_list<const ErrorValue*> values) {

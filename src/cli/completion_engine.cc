@@ -16,17 +16,17 @@ namespace {
 // The completion for options and arguments, by the value name in --help.
 const std::map<std::string_view, CompletionResult::Source> kCompletionSources = {
     {"CONFIG", CompletionResult::Source::config_addresses}, {"CONFIG|PREFIX", CompletionResult::Source::config_addresses},
-    {"WHERE", CompletionResult::Source::config_addresses},  {"PLACE", CompletionResult::Source::config_addresses},
+    {"WHERE", CompletionResult::Source::config_addresses},  {"SCOPE", CompletionResult::Source::config_addresses},
     {"FILE", CompletionResult::Source::files},         {"DIR|ZIP", CompletionResult::Source::files},
     {"ENV", CompletionResult::Source::environments},   {"APP", CompletionResult::Source::applications},
-    {"USER", CompletionResult::Source::users},         {"PLACE|A..B", CompletionResult::Source::config_addresses},
+    {"USER", CompletionResult::Source::users},         {"SCOPE|A..B", CompletionResult::Source::config_addresses},
     {"DIR|ZIP|URL", CompletionResult::Source::files}};
 const std::map<std::string_view, std::vector<std::string>> kChoices = {
     {"FORM", {"table", "json", "yaml"}},
     {"FORMAT", supported_format_names()},
     {"ROLE", {"admin", "developer", "publisher", "operator", "viewer"}},
     {"SHELL", {"bash", "zsh"}},
-    {"PLACE|A..B", {"published..draft", "1..2"}}};
+    {"SCOPE|A..B", {"published..draft", "1..2"}}};
 
 const CLI::Option* find_option(const CLI::App* command, const std::string& word) {
   for (; command != nullptr; command = command->get_parent())

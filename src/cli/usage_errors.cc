@@ -18,7 +18,7 @@ struct Synonyms {
 constexpr Synonyms kOptionSynonyms[] = {
     {"--cert-key-file", "--key-file"},    {"--from", "--key"},
     {"--base-release", "--base-version"}, {"--encrypted", "--sealed"},
-    {"--unencrypted", "--unsealed"},
+    {"--unencrypted", "--unsealed"},      {"--parser", "--reader"},
 };
 // Other words for our commands. They are only suggested, because the arguments differ. A command that only one group
 // has, such as `change approve`, needs no entry.

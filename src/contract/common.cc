@@ -86,7 +86,7 @@ RecordDescriptor::Metadata make_page_metadata(const RecordDescriptor& item) {
 }
 
 RecordDescriptor describe(TypeTag<DeleteResponse> tag) {
-  return make_record(tag, {.name = "Removed", .example = R"({"name": "staging", "revision": 50})"},
+  return make_record(tag, {.name = "RemoveResult", .example = R"({"name": "staging", "revision": 50})"},
                 member<&DeleteResponse::name>("name"), member<&DeleteResponse::revision>("revision"));
 }
 

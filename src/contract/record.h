@@ -4,7 +4,7 @@
 //   Record describe(Of<Application> of) {
 //     return record(of, {.name = "Application", .example = R"({"name": "shop", "team": "sales"})"},
 //                   member<&Application::name>("name"),
-//                   member<&Application::readers>("readers", "The parsers that read its configs").omit_empty(),
+//                   member<&Application::readers>("parsers", "The parsers that read its configs").omit_empty(),
 //                   hidden<&Application::revision>());
 //   }
 //

@@ -350,7 +350,7 @@ def long_requests(aged):
 @side_by_side
 def measure_rollback(aged, folder, options):
     application = aged.company.measured
-    query = {"place": f"test/{application}", "to": aged.facts["halfway"]}
+    query = {"scope": f"test/{application}", "to": aged.facts["halfway"]}
 
     def milliseconds():
         configs = aged.company.next_configs(["test"], application, PLAIN)
@@ -416,7 +416,7 @@ def other_reads(aged):
         "blame": f"/v1/blame/{key}",
         "explain": f"/v1/explain/prod/{app}/default?key=tuning0",
         "compare an application": f"/v1/compare?left=staging/{app}&right=prod/{app}",
-        "rollback of an application: preview": f"/v1/rollback?place=prod/{app}&to={halfway}",
+        "rollback of an application: preview": f"/v1/rollback?scope=prod/{app}&to={halfway}",
         "export of an application": f"/v1/export/prod/{app}",
         "search in an application": f"/v1/configs?application={app}&in=all&q=no.such.key",
         "a change request": f"/v1/change-requests/{aged.facts['change_request']}",

@@ -151,7 +151,7 @@ def test_notification_refreshes_a_spring_boot_application(tmp_path, node, admin,
     )
     [delivery] = deliveries()
     # On a busy machine the first attempt may refresh and time out. The next one then finds no changed key.
-    assert "greeting" in delivery["answer"] or delivery["attempts"] > 1
+    assert "greeting" in delivery["response"] or delivery["attempts"] > 1
 
 
 def test_petclinic_services_start_with_configs_of_a_node(tmp_path, node, admin):

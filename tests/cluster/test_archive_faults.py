@@ -48,7 +48,7 @@ def test_promotes_a_replica_without_the_last_commits(archived):
         replica.start()
         it.postgres.promote(replica)
         it.wait_caught_up()
-        assert sum(it.status(number)["went_back"] for number in it.group.nodes) >= 1
+        assert sum(it.status(number)["rewinds"] for number in it.group.nodes) >= 1
     it.check()
 
 

@@ -51,7 +51,7 @@ def test_older_leader_leaves_a_migrated_archive_alone_and_loses_no_history(archi
             it.postgres.sql(f"ALTER TABLE config_center.{table} ADD COLUMN of_next_release text")
         it.postgres.sql("UPDATE config_center.migration SET version = version + 1")
         it.group[it.group.wait_leader()].restart()
-        wait_until(lambda: has_reason(it.status().get("trouble", ""), "archive_schema_newer"), "the leader refuses", 60)
+        wait_until(lambda: has_reason(it.status().get("error", ""), "archive_schema_newer"), "the leader refuses", 60)
 
         position = it.postgres.sql("SELECT * FROM config_center.position")
         it.goes_on()

@@ -105,9 +105,9 @@ def test_every_node_reports_the_status(group, copy, cache):
     wait_until(lambda: [told(number)["writing"] for number in (1, 2, 3)].count(True) == 1, "one writes")
     cache.client().config_set("min-replicas-to-write", 1)
     for number in (1, 2, 3):
-        wait_until(lambda: "NOREPLICAS" in told(number).get("trouble", ""), f"node {number} knows that writes fail")
+        wait_until(lambda: "NOREPLICAS" in told(number).get("error", ""), f"node {number} knows that writes fail")
     cache.primary.kill()
     group.client(1).publish(KEYS[0], "2")
     for number in (1, 2, 3):
-        wait_until(lambda: told(number).get("trouble") and told(number)["lag_revisions"] > 0, f"node {number} knows")
+        wait_until(lambda: told(number).get("error") and told(number)["lag_revisions"] > 0, f"node {number} knows")
         assert group[number].probe("/readyz") == 200

@@ -22,7 +22,7 @@ def test_all_nodes_end_a_gray_release_by_a_rollback_after_a_change_of_leader(mak
             return {Client(node, token).get(config(KEY), headers=headers, expect=200).body for node in group}
 
         assert contents() == {b"a: bad\n"}
-        target = {"place": "prod/shop", "to": then}
+        target = {"scope": "prod/shop", "to": then}
         seen = admin.get("/v1/rollback", query=target, expect=200).json()
         assert seen["abandons"] == [{"address": KEY, "name": "blue"}]
         group[group.wait_leader()].restart()

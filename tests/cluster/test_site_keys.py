@@ -64,7 +64,7 @@ def test_files_of_an_observer_open_only_what_it_serves(group):
     signed = Client(group[2], checked=False).get(target, headers=signature(served["key"], target), expect=200)
     assert "served-horse" in signed.text
     assert group.client(1).get("/v1/encryption", expect=200).json()["observers"] == [
-        {"node": 2, "environments": ["dev"], "has_key_of_voters": False}
+        {"node": 2, "environments": ["dev"], "has_voter_key": False}
     ]
 
 

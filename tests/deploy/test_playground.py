@@ -21,7 +21,7 @@ from harness.wire import Listener
 
 def test_three_nodes_restart_with_their_data(play, home):
     folder = home / "kept"
-    one = play("--folder", folder)
+    one = play("--dir", folder)
     assert len(one.told["nodes"]) == 3
     one.log_in()
     one.command("app", "add", "shop")
@@ -29,7 +29,7 @@ def test_three_nodes_restart_with_their_data(play, home):
     one.kill("node2")
     wait_until(lambda: one.command("get", KEY, server=",".join(one.told["nodes"])) == "a: 1\n", "it is read")
     one.stop()
-    again = play("--folder", folder)
+    again = play("--dir", folder)
     assert again.told["nodes"] == one.told["nodes"]
     assert again.command("get", KEY) == "a: 1\n"
     again.stop(signal.SIGINT)
@@ -45,7 +45,7 @@ def test_kill_ends_all_processes_and_removes_temporary_folders(play):
 
 
 def test_terminal_shows_a_table_and_ctrl_c_stops(home):
-    terminal = Terminal(Command(home), "deploy", "playground", "--nodes", "1", "--folder", home / "kept")
+    terminal = Terminal(Command(home), "deploy", "playground", "--nodes", "1", "--dir", home / "kept")
     terminal.read_until(lambda shown: "Ctrl-C stops it" in shown)
     assert "COMPONENT" in terminal.shown and "administrator   admin" in terminal.shown
     terminal.type("\x03")
@@ -54,10 +54,10 @@ def test_terminal_shows_a_table_and_ctrl_c_stops(home):
 
 
 def test_rejects_a_folder_of_another_kind(play, home):
-    one = play("--nodes", 1, "--folder", home / "kept")
+    one = play("--nodes", 1, "--dir", home / "kept")
     one.stop()
     done = subprocess.run(
-        [BINARY, "deploy", "playground", "--nodes", "3", "--folder", home / "kept"],
+        [BINARY, "deploy", "playground", "--nodes", "3", "--dir", home / "kept"],
         capture_output=True,
         text=True,
         env=environment(home),
@@ -86,7 +86,7 @@ def test_full_installation(play):
     full.command("app", "add", "shop", server=balancer)
     full.publish("a: 1\n", balancer)
     wait_until(lambda: full.has_arrived(balancer), "it is in the archive and in Redis", 60)
-    assert [each["package"] for each in full.told["left_out"]] == ["grafana"]  # in no release of Debian
+    assert [each["package"] for each in full.told["skipped"]] == ["grafana"]  # in no release of Debian
 
     def targets():
         with urllib.request.urlopen(f"{full.told['prometheus']}/api/v1/targets?state=active") as answer:

@@ -191,8 +191,8 @@ def restore_a_backup(small, folder, key):
         check=True,
         capture_output=True,
     )
-    assert "--of-another" in small("deploy", "restore", other, "--yes", expect=1)
-    small("deploy", "restore", other, "--of-another", "--yes")
+    assert "--allow-foreign" in small("deploy", "restore", other, "--yes", expect=1)
+    small("deploy", "restore", other, "--allow-foreign", "--yes")
     assert small.request("GET", key)[0] == 404
 
 

@@ -73,9 +73,9 @@ def start_and_abandon_a_rollout(admin, n):
 
 
 BACK_TO_THE_START = {
-    "query": {"place": "dev/app{n}", "to": "1"},
+    "query": {"scope": "dev/app{n}", "to": "1"},
     "prepare": publish,
-    "absent": {"query": {"place": "dev/absent", "to": "1"}},
+    "absent": {"query": {"scope": "dev/absent", "to": "1"}},
 }
 
 

@@ -15,7 +15,7 @@ def archived(admin):
         revision = admin.get("/v1/cluster", expect=200).json()["revision"]
         return (
             status
-            if status["revision"] == revision and not status.get("trouble") and status["lag_seconds"] == 0
+            if status["revision"] == revision and not status.get("error") and status["lag_seconds"] == 0
             else None
         )
 

@@ -24,6 +24,8 @@ RENAMED_MEMBERS = {
     "published_version": "published_release",
     "left_version": "left_release",
     "right_version": "right_release",
+    "places": "scopes",
+    "place_count": "scope_count",
 }
 # Nothing happens because time has passed since the release.
 TIMELESS = {"backup_schedule_enabled": "false", "maintenance_schedule_enabled": "false", "history_audit": "36500d"}

@@ -282,7 +282,7 @@ def test_without_a_token_the_data_folder_is_not_shown(make_node):
     health = wait_until(
         lambda: (h := anyone.get("/healthz", expect=200).json())["status"] == "degraded" and h, "it is degraded"
     )
-    trouble = admin.get("/v1/cluster", expect=200).json()["trouble"]
+    trouble = admin.get("/v1/cluster", expect=200).json()["error"]
     assert str(node.data) in trouble
     assert str(node.data) not in json.dumps(health) and trouble not in json.dumps(health)
 

@@ -140,7 +140,7 @@ def test_restore_reports_lost_changes_and_watchers_get_the_differences(cli, node
     assert Client(node, admin.token).get("/v1/configs/" + same).status == 401, "sessions ended"
     admin = log_in(node)
     assert admin.items("/v1/changes")[0]["action"] == "config.restore"
-    lost = admin.get("/v1/rollback", query={"place": "dev/shop", "to": seen[changed]}, expect=404)
+    lost = admin.get("/v1/rollback", query={"scope": "dev/shop", "to": seen[changed]}, expect=404)
     assert lost.json()["error"]["reason"] == "history_lost_by_restore"
     waiting = poll(node, admin, same, seen[same])
     assert admin.read(changed).body == b"a: 1\n" and admin.read(changed).version == 3
@@ -398,7 +398,7 @@ def test_creates_and_verifies_backups_by_schedule(cli, make_node, clock, tmp_pat
     newest = wait_until(
         lambda: (all := backups_in(cli, node)) and len(all) == 2 and all[0]["verified"] and all[0], "one was made", 30
     )
-    assert newest["configs"] == 5 and newest["trouble"] == ""
+    assert newest["configs"] == 5 and newest["error"] == ""
     wait_until(
         lambda: node.metrics().get("config_center_backup_last_bytes") == newest["size"], "its metrics contain it"
     )
@@ -460,7 +460,7 @@ def test_lists_and_prunes_backups(cli, node, tmp_path):
     (node.data / "backups" / "broken.ccbackup").write_text("damaged")
     listed = backups_in(cli, node)
     assert [each["file"] for each in listed[:3]] == files[::-1] and all(each["verified"] for each in listed[:3])
-    assert has_reason(listed[3]["trouble"], "not_a_backup")
+    assert has_reason(listed[3]["error"], "not_a_backup")
     settings = tmp_path / "settings.yaml"
     settings.write_text(f"data_dir: {node.data}\nbackup: {{retention: {{max_backups: 2}}}}\n")
     prune = ("backup", "prune", "--config", settings)

@@ -34,10 +34,10 @@ def test_environments_have_an_order_a_color_and_a_production_flag(cli, app):
 
 
 def test_applications_and_clusters(cli, app):
-    cli("app", "add", app, "--reader", "pyyaml")
+    cli("app", "add", app, "--parser", "pyyaml")
     cli("app", "set", app, "--description", "sells")
     shown = cli.json("app", "show", app)
-    assert (shown["readers"], shown["description"]) == (["pyyaml"], "sells")
+    assert (shown["parsers"], shown["description"]) == (["pyyaml"], "sells")
     assert app in cli("app", "list").stdout
     cli("app", "cluster", "set", "dev", app, "beijing", "--description", "too early", expect=1)
     cli("app", "cluster", "add", "dev", app, "beijing", "--description", "x")
@@ -211,7 +211,7 @@ def test_access_keys(cli, command, admin, key, app, tmp_path):
         ("user", "disable", "admin"),
         ("user", "revoke", "admin", "admin"),
         ("env", "set", "dev", "--freeze", "2020-01-01T00:00/2020-01-02T00:00"),
-        ("app", "set", "APP", "--reader", "nosuch"),
+        ("app", "set", "APP", "--parser", "nosuch"),
         ("key", "add", "APP", "--address", "nowhere"),
         ("notify", "add", "x", "--environment", "nosuch", "--address", "http://localhost:9/"),
         ("env", "keys", "add", "x", "--app", "nosuch"),

@@ -341,7 +341,7 @@ def test_no_command_that_reads_a_place_answers_a_mistyped_one(run, every):
         ("promote prod/shop stagign", "staging"),
         ("env show prdo", "prod"),
         ("app show shpo", "shop"),
-        ("app set shop --reader pyyalm", "pyyaml"),
+        ("app set shop --parser pyyalm", "pyyaml"),
         ("user show admni", "admin"),
         ("user grant admin viewer --environment prdo", "prod"),
         ("notify add a --address http://localhost --event delete,publsh", "publish"),

@@ -83,7 +83,7 @@ def test_node_with_a_leader_is_ready_for_everything_and_not_stale(admin, anyone)
     assert "X-Config-Stale" not in admin.get("/v1/configs", expect=200).headers
     cluster = admin.get("/v1/cluster", expect=200).json()
     assert not cluster["stale"]
-    assert [(each["node"], each["membership"], each["leads"], each["behind"]) for each in cluster["members"]] == [
+    assert [(each["node"], each["membership"], each["is_leader"], each["behind"]) for each in cluster["members"]] == [
         (1, "voter", True, 0)
     ]
 

@@ -135,11 +135,11 @@ def test_lists_backups_with_their_status(make_node):
     node = make_node()
     admin = log_in(node)
     listed = admin.get("/v1/backups", expect=200).json()
-    assert listed["items"] == [] and listed["schedule"] and listed["next"] and "backups" in listed["where"]
+    assert listed["items"] == [] and listed["schedule"] and listed["next"] and "backups" in listed["location"]
     (node.data / "backups").mkdir(exist_ok=True)
     (node.data / "backups/20260102T030000Z-r42.ccbackup").write_bytes(b"no backup")
     [broken] = admin.get("/v1/backups", expect=200).json()["items"]
-    assert broken["outcome"] == "unreadable" and broken["trouble"]
+    assert broken["outcome"] == "unreadable" and broken["error"]
 
 
 @pytest.mark.parametrize("path", ["/v1/metrics/recent", "/v1/backups"])

@@ -148,7 +148,7 @@ def test_ignores_the_settings_of_real_nodes_and_a_taken_port(start, tmp_path):
         told = json.loads(demo.said("}"))
     assert told["console"] == f"{told['server']}/#demo={told['password']}"
     assert "real" not in told["password"]
-    assert os.stat(told["folder"]).st_mode & 0o077 == 0
+    assert os.stat(told["directory"]).st_mode & 0o077 == 0
     port = int(told["server"].removeprefix("http://127.0.0.1:"))
     socket.create_connection(("127.0.0.1", port)).close()
     with pytest.raises(ConnectionRefusedError):

@@ -56,9 +56,9 @@ def test_abandons_the_gray_releases_that_have_begun_since_in_the_same_revision(a
     then = put_gray(admin, changed, "old", "a: 7\n")["revision"]
     admin.publish(changed, b"a: 2\n")
     put_gray(admin, changed, "blue", "a: 3\n")
-    seen = preview(admin, place=place, to=then)
+    seen = preview(admin, scope=place, to=then)
     put_gray(admin, same, "green", "a: 4\n")
-    admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=412)
+    admin.post("/v1/rollback", query={"scope": place, "to": then, "previewed": seen["revision"]}, expect=412)
 
     assert "green" not in cli("rollback", place, "--to", then, "--dry-run").stderr
     shown = cli("rollback", place, "--to", then, "--yes").stdout
@@ -83,13 +83,13 @@ def test_fails_if_it_can_only_name_differences(admin, cli, app):
     admin.put(f"/v1/mappings/nacos-group/G{app}", {"target": app}, expect=201)
     admin.put(f"/v1/mappings/nacos-group/unrelated{app}", {"target": "application"}, expect=201)
 
-    seen = preview(admin, place=place, to=then)
+    seen = preview(admin, scope=place, to=then)
     assert reasons(seen) == ["changed_gray", "ended_gray", "other_place", "new_mapping"]
     told = cli("rollback", place, "--to", then, "--yes", expect=1).stderr
     commands = [line.split("config-center ")[-1].split() for line in told.splitlines() if ": config-center " in line]
     for command in commands[-2:]:
         cli(*command, "--yes")
-    assert reasons(preview(admin, place=place, to=then)) == ["changed_gray", "ended_gray"]
+    assert reasons(preview(admin, scope=place, to=then)) == ["changed_gray", "ended_gray"]
 
 
 def test_one_config_names_those_of_its_name_that_instances_also_read(admin, app):
@@ -100,10 +100,10 @@ def test_one_config_names_those_of_its_name_that_instances_also_read(admin, app)
     admin.publish(key, b"a: 1\n")
     then = admin.items(releases(key))[0]["revision"]
     admin.publish(f"{environment}/application/default/a2.yaml", b"a: 1\n")
-    assert reasons(preview(admin, place=key, to=then)) == []
+    assert reasons(preview(admin, scope=key, to=then)) == []
     for other in others:
         admin.publish(other, b"a: 2\n")
-    named = preview(admin, place=key, to=then)["not_undone"]
+    named = preview(admin, scope=key, to=then)["not_undone"]
     assert len(named) == 2 and all(other in str(each) for other, each in zip(others, named))
 
 
@@ -121,7 +121,7 @@ def test_a_schedule_ends_with_its_gray_release_and_others_are_named(admin, cli, 
         admin.post(f"{REQUESTS}/{request['number']}/publish", {"at": tomorrow()}, expect=202)
     cli("gray", "abandon", keys[3], "blue")
 
-    assert reasons(preview(admin, place=place, to=then)) == ["schedule", "request"]
+    assert reasons(preview(admin, scope=place, to=then)) == ["schedule", "request"]
     assert has_reason(
         cli("rollback", place, "--to", then, "--yes").stdout, "rollback_leaves_schedule", number=later["number"]
     )
@@ -149,7 +149,7 @@ def test_warns_of_old_passwords_and_keeps_the_current_ones(admin, cli, make_user
     assert cli("get", key, "--encrypted").stdout == f"pool: 5\npassword: {sealed}\napi-token: second-token\n"
 
     admin.publish(key, b"password: a-guess\n", secret="true", force="true")
-    assert "old_passwords" not in preview(make_user("publisher"), place=key, release=1)
+    assert "old_passwords" not in preview(make_user("publisher"), scope=key, release=1)
 
 
 # The name of a config, and its content with a place for a password and for another value.
@@ -178,10 +178,10 @@ def test_finds_and_keeps_a_password_wherever_it_is(admin, app, name, text):
     key = f"dev/{app}/default/{name}"
     for password, other in (("hunter2old", "good"), ("s3cr3tnew", "good"), ("s3cr3tnew", "fine"), ("s3cr3tnew", "bad")):
         admin.publish(key, content(password, other))
-    assert "old_passwords" not in preview(admin, place=key, release=3)
-    [warning] = preview(admin, place=key, release=1)["old_passwords"]
+    assert "old_passwords" not in preview(admin, scope=key, release=3)
+    [warning] = preview(admin, scope=key, release=1)["old_passwords"]
     assert "hunter2old" not in str(warning)
-    admin.post("/v1/rollback", query={"place": key, "release": 1, "keep_passwords": "true"}, expect=200)
+    admin.post("/v1/rollback", query={"scope": key, "release": 1, "keep_passwords": "true"}, expect=200)
     assert admin.read(key).body.replace(b'"', b"") == content("s3cr3tnew", "good").replace(b'"', b"")
 
 
@@ -189,10 +189,10 @@ def test_names_the_passwords_that_it_cannot_keep(admin, app):
     key = f"dev/{app}/default/a.xml"
     admin.publish(key, b"<a><password>first-old</password><password>second-old</password></a>")
     admin.publish(key, b"<a><password>the-new-one</password></a>")
-    assert has_reason(preview(admin, place=key, release=1)["old_passwords"][0], "rollback_password_ambiguous")
-    admin.post("/v1/rollback", query={"place": key, "release": 1, "keep_passwords": "true"}, expect=412)
+    assert has_reason(preview(admin, scope=key, release=1)["old_passwords"][0], "rollback_password_ambiguous")
+    admin.post("/v1/rollback", query={"scope": key, "release": 1, "keep_passwords": "true"}, expect=412)
     admin.publish(key, b"<a/>")
-    assert preview(admin, place=key, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
+    assert preview(admin, scope=key, release=2)["old_passwords"][0]["reason"] == "rollback_adds_password"
 
 
 def test_a_change_request_abandons_the_same_gray_releases(admin, cli, app):
@@ -222,7 +222,7 @@ def test_keeping_the_passwords_confirms_no_guess(admin, make_user, key, guess):
     admin.publish(key, b"password: the-real-one\n", secret="true")
     publisher = make_user("publisher")
     publisher.publish(key, f'{{"password": "{guess}"}}'.encode(), format="json")
-    query = {"place": key, "release": 1, "keep_passwords": "true"}
+    query = {"scope": key, "release": 1, "keep_passwords": "true"}
     publisher.get("/v1/rollback", query=query, expect=403)
     admin.get("/v1/rollback", query=query, expect=200)
 
@@ -254,7 +254,7 @@ def test_says_what_a_deleted_application_has_lost_and_which_schema_refuses(admin
     admin.delete(config(key), expect=200)
     admin.delete(f"/v1/applications/{app}", expect=200)
     admin.put(f"/v1/schemas/*/{app}/*/a.yaml", {"required": ["b"]}, expect=201)
-    seen = preview(admin, place=f"dev/{app}", to=then)
+    seen = preview(admin, scope=f"dev/{app}", to=then)
     assert reasons(seen) == ["deleted_application"]
     assert has_reason(seen["refusal"], "rollback_against_schema", patterns=[f"*/{app}/*/a.yaml"])
 
@@ -272,8 +272,8 @@ def test_goes_back_to_the_revision_of_a_restored_backup(make_node, command, tmp_
     admin = log_in(node.start())
     Command(tmp_path / "home", node, CONFIG_CENTER_TOKEN=admin.token)("rollback", key)
     assert admin.read(key).body == b"a: 0\n"
-    admin.get("/v1/rollback", query={"place": "dev/shop", "to": last + 1000}, expect=404)
-    admin.post("/v1/rollback", query={"place": "dev/shop", "to": last}, expect=200)
+    admin.get("/v1/rollback", query={"scope": "dev/shop", "to": last + 1000}, expect=404)
+    admin.post("/v1/rollback", query={"scope": "dev/shop", "to": last}, expect=200)
     assert admin.read(key).body == b"a: 1\n"
 
 
@@ -328,8 +328,8 @@ def test_instances_read_what_they_read_then_unless_the_preview_names_it(node, ad
     for number in range(10, 10 + chance.randrange(2, 10)):
         change(number)
 
-    seen = preview(admin, place=place, to=then)
-    admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=200)
+    seen = preview(admin, scope=place, to=then)
+    admin.post("/v1/rollback", query={"scope": place, "to": then, "previewed": seen["revision"]}, expect=200)
     named = " ".join(each["message"] for each in seen.get("not_undone", []))
     for (causes, path, label), body in read_all().items():
         if body != before[causes, path, label]:

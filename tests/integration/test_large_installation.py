@@ -197,7 +197,7 @@ def test_deleted_config_ends_without_a_wrong_answer(make_node, tmp_path):
     assert [each["address"] for each in watched.json()["changes"]] == [kept]
     assert int(watched.headers["X-Config-Forgotten"]) > with_both
     for path, query in {
-        "/v1/rollback": {"place": "dev/shop", "to": with_both},
+        "/v1/rollback": {"scope": "dev/shop", "to": with_both},
         "/v1/compare": {"left": "dev/shop", "right": "dev/shop", "left_at": with_both},
     }.items():
         assert admin.get(path, query=query, expect=404).json()["error"]["reason"] == "deleted_configs_not_kept"

@@ -25,22 +25,22 @@ def test_prints_one_line_of_json_per_file(lint, tmp_path):
     assert differs["verdict"] == "warn" and broken["verdict"] == "refuse"
     [problem] = differs["problems"]
     assert (problem["code"], problem["line"], problem["column"]) == ("yaml-leading-zero", 2, 9)
-    assert {"readers": ["serde_yaml"], "reads": '"0644"'} in problem["readings"]
+    assert {"parsers": ["serde_yaml"], "reads": '"0644"'} in problem["readings"]
 
 
 def test_can_reject_warnings_for_the_parsers_in_use(lint, tmp_path):
     (tmp_path / "a.yaml").write_text("country: NO\n")
     assert "a.yaml:1:10: warning: " in lint("a.yaml").stdout
     lint("a.yaml", "--strict", expect=1)
-    assert lint("a.yaml", "--strict", "--reader", "go-yaml", "--reader", "js-yaml@4").stdout == ""
-    assert "spring-boot" in lint("a.yaml", "--reader", "spring", expect=2).stderr
+    assert lint("a.yaml", "--strict", "--parser", "go-yaml", "--parser", "js-yaml@4").stdout == ""
+    assert "spring-boot" in lint("a.yaml", "--parser", "spring", expect=2).stderr
 
 
 def test_some_warnings_need_a_given_parser(lint, tmp_path):
     (tmp_path / "a.properties").write_text("log=x\nlog.level=y\n")
     (tmp_path / "a.yaml").write_text("port: 1\nPort: 2\n")
     assert lint("a.properties", "a.yaml").stdout == ""
-    told = lint("a.properties", "a.yaml", "--reader", "typesafe-config", "--reader", "go-yaml").stdout.splitlines()
+    told = lint("a.properties", "a.yaml", "--parser", "typesafe-config", "--parser", "go-yaml").stdout.splitlines()
 
     def warning(problem, parser, treated_as, fix):
         reading = message_for("parsers_treat_it", parsers=parser, count=1, what=message_for(treated_as))
@@ -87,8 +87,8 @@ def test_does_not_correct_standard_input(lint):
 
 def test_reports_an_unknown_version(lint, tmp_path):
     (tmp_path / "a.yaml").write_text("a: 1\n")
-    assert "go-yaml@9 is unknown" in lint("a.yaml", "--reader", "go-yaml@9").stderr
-    assert lint("a.yaml", "--reader", "go-yaml@3").stderr == ""
+    assert "go-yaml@9 is unknown" in lint("a.yaml", "--parser", "go-yaml@9").stderr
+    assert lint("a.yaml", "--parser", "go-yaml@3").stderr == ""
 
 
 def test_standard_input_uses_the_given_format(lint):

@@ -62,7 +62,7 @@ def test_no_import_names_a_local_user_as_author(admin, key):
 
 def test_publisher_brings_the_comment_but_neither_authors_nor_times(admin, make_user, key):
     publisher = make_user("publisher")
-    assert migrate(publisher, {key: history_of("a: 1", "a: 2")})["history_left_out"] == 1
+    assert migrate(publisher, {key: history_of("a: 1", "a: 2")})["skipped_releases"] == 1
     [release] = admin.items(releases(key))
     assert (release["author"], release["comment"]) == (publisher.name, "change 2")
     assert release["time"] > day(31)
@@ -75,7 +75,7 @@ def test_time_in_the_future_becomes_that_of_the_import(admin, key):
 
 
 def test_invalid_old_content_becomes_text_and_an_oversized_one_is_counted(admin, key):
-    assert migrate(admin, {key: history_of("a: [", "#" * 2_000_000, "a: 1")})["history_left_out"] == 1
+    assert migrate(admin, {key: history_of("a: [", "#" * 2_000_000, "a: 1")})["skipped_releases"] == 1
     assert column(admin, key, "format") == ["text", "yaml"]
 
 
@@ -110,7 +110,7 @@ def test_history_does_not_pass_required_steps_and_a_rollout_from_here_goes_on(ad
         admin.get(config(key), headers={"X-Config-Instance": "one"}, expect=200)
     admin.publish(own, "a: 5", expect=202)
     done = migrate(admin, {moved: history_of("a: 1", "a: 2", "a: 3"), own: history_of("a: 1")}, expect=202)
-    assert (done["history_left_out"], done["kept"]) == (1, [own])
+    assert (done["skipped_releases"], done["kept"]) == (1, [own])
     assert column(admin, moved, "release") == [1]
 
 

@@ -446,7 +446,7 @@ def test_push_does_not_confirm_a_guess_of_a_secret(admin, make_user, grpc, app):
     client, address = grpc(publisher.token), {"dataId": "a.yaml", "group": app, "tenant": "dev"}
     listen = {"listen": True, "configListenContexts": [{**address, "md5": ""}]}
     client.request("ConfigBatchListenRequest", listen)
-    publisher.post("/v1/rollback", query={"place": key, "release": 1}, expect=200)
+    publisher.post("/v1/rollback", query={"scope": key, "release": 1}, expect=200)
     assert client.push()["dataId"] == "a.yaml"
     client.request("ConfigBatchListenRequest", listen)  # ends the repetition of the push
     client.pushed = b""

@@ -337,7 +337,7 @@ def test_blocks_the_addresses_of_the_node_unless_allowed(make_node, hook):
     assert "notifications.receivers=any" in message
     subscribe(admin, "a", f"http://localhost:{port}/")
     tested = admin.post(f"{SUBSCRIPTIONS}/a/test", expect=200).json()
-    assert not tested["accepted"] and "notifications.receivers=any" in tested["answer"]
+    assert not tested["accepted"] and "notifications.receivers=any" in tested["response"]
     assert not hook.requests
 
 
@@ -498,7 +498,7 @@ def test_detects_an_error_of_a_robot_in_a_response_with_status_200(admin, app, h
     hook.answer = b'{"errcode":310000,"errmsg":"sign not match"}'
     subscribe(admin, app, hook.at("/"), form="dingtalk")
     tested = admin.post(f"{SUBSCRIPTIONS}/{app}/test", expect=200).json()
-    assert not tested["accepted"] and "sign not match" in tested["answer"]
+    assert not tested["accepted"] and "sign not match" in tested["response"]
     admin.delete(f"{SUBSCRIPTIONS}/{app}", expect=200)
 
 
@@ -531,8 +531,8 @@ def test_sends_nothing_to_a_server_with_an_untrusted_certificate(make_node, tmp_
         tested = admin.post(f"{SUBSCRIPTIONS}/ops/test", expect=200).json()
         assert (
             not tested["accepted"]
-            and "certificate" in tested["answer"]
-            and not has_reason(tested["answer"], "receiver_ca_file_unreadable")
+            and "certificate" in tested["response"]
+            and not has_reason(tested["response"], "receiver_ca_file_unreadable")
         )
 
 
@@ -549,9 +549,9 @@ def test_uses_a_mail_server_without_tls_if_allowed_and_names_refused_recipients(
         subscribe(admin, "none", "unknown@example.com", form="email")
         some, none = (admin.post(f"{SUBSCRIPTIONS}/{name}/test", expect=200).json() for name in ("some", "none"))
         assert (
-            some["accepted"] and some["answer"] == "1 of 2 recipients refused: unknown@example.com (550 no such user)"
+            some["accepted"] and some["response"] == "1 of 2 recipients refused: unknown@example.com (550 no such user)"
         )
-        assert not none["accepted"] and "unknown@example.com (550" in none["answer"]
+        assert not none["accepted"] and "unknown@example.com (550" in none["response"]
 
 
 @pytest.mark.parametrize(

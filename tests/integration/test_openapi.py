@@ -213,9 +213,9 @@ class Sweep:
         admin.put("/v1/users/admin", {"password_hash": ""}, expect=409)
         admin.post(f"/v1/revisions/{changed}/rollback", expect=412)
         admin.post("/v1/rollback", query={"revision": changed}, expect=412)
-        ambiguous = {"place": "dev/passwords/default/a.txt", "release": 1, "keep_passwords": "true"}
+        ambiguous = {"scope": "dev/passwords/default/a.txt", "release": 1, "keep_passwords": "true"}
         for text in (b"password=first-old\npassword=second-old\n", b"password=the-new-one\npool=5\n"):
-            admin.publish(ambiguous["place"], text)
+            admin.publish(ambiguous["scope"], text)
         admin.get("/v1/rollback", query=ambiguous, expect=412)
         admin.post("/v1/rollback/change-request", {"title": "x"}, query={"revision": changed}, expect=412)
         admin.post(f"/v1/releases/{key}", query={"rollback": 1}, headers={"If-Match": '"1"'}, expect=412)

@@ -28,7 +28,7 @@ def test_lists_one_item_for_each_revision(admin, cli, app):
     revision = publish_together(admin, dict.fromkeys(keys, "pool: {size: 3}\n"))
     admin.get(config(keys[0]), headers={"X-Config-Instance": "one"}, expect=200)
     newest, first = changes(admin, application=app)
-    assert (newest["revision"], newest["places"], newest["config_count"]) == (revision, [f"prod/{app}"], 15)
+    assert (newest["revision"], newest["scopes"], newest["config_count"]) == (revision, [f"prod/{app}"], 15)
     assert [each["keys"] for each in newest["configs"]] == [[{"key": "pool.size", "left": "10", "right": "3"}]] * 5
     none = dict.fromkeys(("applied", "refused", "running", "lost", "unknown"), 0)
     assert newest["instances"] == {"have": 1, "total": 1, "states": none | {"unknown": 1}}
@@ -79,19 +79,19 @@ def test_shows_nothing_that_the_caller_may_not_read(admin, make_user, app):
 
     seen = changes(publisher)
     assert len(seen) == 4 and f"x{app}" not in str(seen) and "token" not in str(seen) and "hunter" not in str(seen)
-    assert (seen[0]["revision"], seen[0]["config_count"], seen[0]["place_count"]) == (revision, 1, 1)
+    assert (seen[0]["revision"], seen[0]["config_count"], seen[0]["scope_count"]) == (revision, 1, 1)
     assert seen[0]["configs"][0]["keys"] == [{"key": "password", "left": "***", "right": "***"}]
     assert seen[2]["configs"][0]["difference"] == "hidden"
     assert changes(publisher, emergency="true") == []
     assert changes(admin, application=app)[2]["configs"][0]["difference"] == "hidden", "a list records no reveal"
 
-    publisher.get("/v1/rollback", query={"place": "dev", "to": revision}, expect=403)
+    publisher.get("/v1/rollback", query={"scope": "dev", "to": revision}, expect=403)
     publisher.post("/v1/rollback", query={"revision": revision}, expect=403)
-    publisher.post("/v1/rollback", query={"revision": revision, "place": f"dev/{app}"}, expect=200)
+    publisher.post("/v1/rollback", query={"revision": revision, "scope": f"dev/{app}"}, expect=200)
     assert content(admin, own) == b"password: hunter1\n" and content(admin, other) == b"a: 3\n"
 
     # The author of a change request could read the old content in it.
-    target = {"place": secret, "release": 1}
+    target = {"scope": secret, "release": 1}
     assert preview(publisher, **target)["configs"][0]["difference"] == "hidden"
     publisher.post("/v1/rollback/change-request", {"title": "Back"}, query=target, expect=403)
     publisher.post("/v1/rollback", query=target, expect=200)
@@ -106,12 +106,12 @@ def test_goes_back_to_a_time_in_one_revision(admin, cli, app):
         admin.publish(key, text)
     admin.delete(config(deleted), expect=200)
 
-    seen = preview(admin, place=place, to=then)
+    seen = preview(admin, scope=place, to=then)
     differences = {each["name"]: each["difference"] for each in seen["configs"]}
     assert differences == {changed: "keys", deleted: "right_only", new: "left_only"} and "refusal" not in seen
     admin.publish(f"{place}/default/unseen.yaml", b"a: 1\n")
-    admin.post("/v1/rollback", query={"place": place, "to": then, "previewed": seen["revision"]}, expect=412)
-    admin.get("/v1/rollback", query={"place": place, "to": "2099-01-01T00:00:00Z"}, expect=400)
+    admin.post("/v1/rollback", query={"scope": place, "to": then, "previewed": seen["revision"]}, expect=412)
+    admin.get("/v1/rollback", query={"scope": place, "to": "2099-01-01T00:00:00Z"}, expect=400)
 
     assert "a 2 → 1" in cli("rollback", place, "--to", str(then), "--dry-run").stdout
     assert "--yes" in cli("rollback", place, "--to", str(then), expect=2).stderr
@@ -141,7 +141,7 @@ def test_follows_the_rules_of_the_environment(admin, cli, make_user, app):
     admin.publish(key, b"a: 1\n")
     revision = admin.publish(key, b"a: 2\n")["revision"]
     admin.put("/v1/schemas/" + key, {"properties": {"a": {"type": "integer"}}}, expect=201)
-    admin.post("/v1/rollback", query={"place": key, "release": 1}, expect=400)
+    admin.post("/v1/rollback", query={"scope": key, "release": 1}, expect=400)
     admin.put(f"/v1/environments/{environment}", {"approvals": 1}, expect=200)
     assert preview(admin, revision=revision)["refusal"]["reason"] == "change_request_required"
     cli("rollback", environment, "--to", str(revision - 1), "--yes", expect=1)
@@ -165,7 +165,7 @@ def test_refuses_to_guess_history_that_was_deleted(make_node):
     node.restart(history_releases=2)
     wait_until(lambda: len(admin.items(releases(often))) == 2, "old releases are deleted")
     assert [each["config_count"] for each in changes(admin)] == [1, 1, 2]
-    refused = admin.post("/v1/rollback", query={"place": "dev", "to": both}, expect=404)
+    refused = admin.post("/v1/rollback", query={"scope": "dev", "to": both}, expect=404)
     assert refused.json()["error"]["reason"] == "history_not_kept"
     refused = admin.post(f"/v1/revisions/{both}/rollback", expect=404)
     assert refused.json()["error"]["reason"] == "revision_not_kept"

@@ -368,7 +368,7 @@ def test_full_disk_allows_reads_and_explains_rejected_writes(make_node, small_di
         made.pop("dev/shop/default/full0", None)
         admin.put(config("dev/shop/default/full0"), os.urandom(20_000).hex().encode())
         return (
-            node.metrics()["config_center_log_trouble"] == 1 and admin.get("/v1/cluster", expect=200).json()["trouble"]
+            node.metrics()["config_center_log_trouble"] == 1 and admin.get("/v1/cluster", expect=200).json()["error"]
         )
 
     wait_until(reports_trouble, "metrics and status report the trouble")

@@ -36,7 +36,7 @@ class Place:
         self.admin, self.name = admin, f"live{next(_numbers)}"
         self.key = f"{self.name}/shop/default/a.yaml"
         admin.put(f"/v1/environments/{self.name}", {"steps": steps}, expect=201)
-        assert admin.publish(self.key, OLD, **query)["at_once"] == "new"
+        assert admin.publish(self.key, OLD, **query)["rollout_skipped"] == "new"
         self.instance = Client(node, self.access_key("viewer"), checked=False)
         self.instance.get(config(self.key), headers={"X-Config-Instance": "shop-0"}, expect=200)
 
@@ -103,7 +103,7 @@ def test_a_pipeline_waits_until_its_change_is_published_for_all(node, admin, tmp
     assert applied.stderr.count("immediately") == 2, "once for each config"
     done = json.loads(applied.stdout)
     assert done["rollout"]["status"] == "published"
-    assert {each["address"].split("/")[-1]: (each["release"], each.get("at_once")) for each in done["published"]} == {
+    assert {each["address"].split("/")[-1]: (each["release"], each.get("rollout_skipped")) for each in done["published"]} == {
         "a.yaml": (2, None),
         "unused.yaml": (2, "no_instances"),
         "new.yaml": (1, "new"),
@@ -323,7 +323,7 @@ def test_approvals_and_freeze_times_apply(node, admin, cli, make_user):
 def test_secrecy_changes_at_once_but_not_with_the_content(node, admin):
     place = Place(node, admin, FAST)
     admin.publish(place.key, NEW, secret="true", expect=403)
-    assert admin.publish(place.key, OLD, secret="true")["at_once"] == "same_content"
+    assert admin.publish(place.key, OLD, secret="true")["rollout_skipped"] == "same_content"
     name = place.start(b"password: tiger\n")
     wait_until(lambda: place.status(name)["status"] == "published", "the rollout ends")
     assert place.content() == b"password: tiger\n"

@@ -67,7 +67,7 @@ MORE = {
         request("/v1/schemas/" + CONFIG, {"additionalProperties": False}, dry_run="true")
     ],
     ("POST", "/v1/import/{env}/{app}"): [request("/v1/import/dev/app1", IMPORT, dry_run="true")],
-    ("GET", "/v1/rollback"): [request("/v1/rollback", place=CONFIG, release=1)],
+    ("GET", "/v1/rollback"): [request("/v1/rollback", scope=CONFIG, release=1)],
     ("GET", "/v1/audit"): [request("/v1/audit", target=CONFIG, action="config.publish")],
     ("POST", "/nacos/v1/cs/configs/listener"): [
         request("/nacos/v1/cs/configs/listener", f"Listening-Configs=a.yaml%02app1%02{GUESS_MD5}%02dev%01")

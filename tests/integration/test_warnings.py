@@ -18,7 +18,7 @@ def test_every_way_to_publish_returns_the_same_warnings(admin, cli, app, key, tm
     [warning] = admin.publish(key, AMBIGUOUS)["warnings"]
     assert codes([warning]) == wanted
     assert warning["text"] == "mode: 0644" and warning["write"] == message_for("fix_quote_string")
-    assert {"readers": ["serde_yaml"], "reads": '"0644"'} in warning["readings"]
+    assert {"parsers": ["serde_yaml"], "reads": '"0644"'} in warning["readings"]
 
     saved = admin.put(f"/v1/drafts/{key}", b"# draft\n" + AMBIGUOUS, expect=200).json()
     assert saved["valid"] and codes(saved["warnings"]) == [("yaml-leading-zero", 3, 7)]
@@ -80,14 +80,14 @@ def test_warnings_of_a_secret_config_contain_no_values(admin, key):
 def test_warnings_concern_only_the_parsers_of_the_application(admin, cli, app, key):
     norway = b"country: NO\n"
     assert admin.publish(key, norway)["warnings"]
-    cli("app", "set", app, "--reader", "go-yaml@3", "--reader", "js-yaml@4")
-    assert admin.get(f"/v1/applications/{app}", expect=200).json()["readers"] == ["go-yaml@3", "js-yaml@4"]
+    cli("app", "set", app, "--parser", "go-yaml@3", "--parser", "js-yaml@4")
+    assert admin.get(f"/v1/applications/{app}", expect=200).json()["parsers"] == ["go-yaml@3", "js-yaml@4"]
     assert "warnings" not in admin.publish(key, norway + b"#\n")
-    cli("app", "set", app, "--reader", "spring-boot")
+    cli("app", "set", app, "--parser", "spring-boot")
     assert codes(admin.publish(key, norway)["warnings"]) == [("yaml-yes-no", 1, 10)]
-    assert "go-yaml" in cli("app", "set", app, "--reader", "yaml", expect=1).stderr
-    cli("app", "set", app, "--reader", "none")
-    assert "readers" not in admin.get(f"/v1/applications/{app}", expect=200).json()
+    assert "go-yaml" in cli("app", "set", app, "--parser", "yaml", expect=1).stderr
+    cli("app", "set", app, "--parser", "none")
+    assert "parsers" not in admin.get(f"/v1/applications/{app}", expect=200).json()
 
 
 def test_parsers_are_detected_from_connected_clients(admin, make_user, app, key):
@@ -102,7 +102,7 @@ def test_parsers_are_detected_from_connected_clients(admin, make_user, app, key)
     assert "warnings" not in admin.publish(key, norway + b"#\n"), "go-yaml reads a text"
     read_with("python-requests/2.32")
     [warning] = admin.publish(key, norway)["warnings"]
-    assert {tuple(one["readers"]) for one in warning["readings"]} == {("PyYAML",), ("go-yaml",)}
+    assert {tuple(one["parsers"]) for one in warning["readings"]} == {("PyYAML",), ("go-yaml",)}
     read_with("unknown")
     assert "Spring Boot" in str(admin.publish(key, norway + b"#\n")["warnings"]), (
         "the parser of that application is unknown"

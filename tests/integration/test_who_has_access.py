@@ -102,7 +102,7 @@ def test_report_names_the_team_and_is_exported(cli, admin, make_user, app, tmp_p
     cli("app", "access", app, "--environment", "dev", "--export", tmp_path / "report.csv")
     rows = list(csv.DictReader((tmp_path / "report.csv").read_text(encoding="utf-8-sig").splitlines()))
     [row] = [each for each in rows if each["name"] == user.name]
-    assert row["publish"] == "dev" and f"member of the team {team}" in row["why"]
+    assert row["publish"] == "dev" and f"member of the team {team}" in row["reason"]
     assert """'=HYPERLINK("x")""" in [each["description"] for each in rows]
 
 

@@ -52,7 +52,7 @@ def test_render_writes_files_for_the_programs(command, tmp_path):
     assert json.loads((place / "targets/config-center.json").read_text())[0]["targets"] == ["10.0.0.1:8849"]
     told = json.loads(command("-o", "json", "deploy", "topology", "render", "again").stdout)
     assert (
-        told["folder"] == "again"
+        told["directory"] == "again"
         and {"host": "monitor1", "file": "/etc/prometheus/prometheus.yml", "mode": "0644", "owner": "root"}
         in told["files"]
     )

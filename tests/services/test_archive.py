@@ -289,7 +289,7 @@ def test_uses_another_server_if_one_is_down(place):
     assert [check["status"] for check in health["checks"] if check["name"] == "archive"] == ["failing"]
     # Until its next attempt, the writer reports the lost connection.
     wait_until(
-        lambda: has_reason(admin.get("/v1/archive").json().get("trouble", ""), "archive_primary_unreachable"),
+        lambda: has_reason(admin.get("/v1/archive").json().get("error", ""), "archive_primary_unreachable"),
         "it says so",
     )
     publish(admin, 3)
@@ -311,7 +311,7 @@ def test_writes_missing_data_when_the_database_returns(place, tmp_path):
     ):
         away()
         publish(admin, *range(10 * number, 10 * number + 10))
-        wait_until(lambda: "trouble" in admin.get("/v1/archive").json(), "the trouble is seen", 60)
+        wait_until(lambda: "error" in admin.get("/v1/archive").json(), "the trouble is seen", 60)
         back()
         archived(admin)
     assert_all_once(postgres, admin)
@@ -342,7 +342,7 @@ def test_says_which_privilege_is_missing(make_postgres, make_node):
     postgres.sql("ALTER DATABASE config_center OWNER TO postgres")
     admin = log_in(make_node(**postgres.settings()))
     wait_until(
-        lambda: has_reason(admin.get("/v1/archive").json().get("trouble", ""), "database_privilege_advice"),
+        lambda: has_reason(admin.get("/v1/archive").json().get("error", ""), "database_privilege_advice"),
         "it says so",
     )
     postgres.prepare_schema()
@@ -377,7 +377,7 @@ def test_writes_data_again_that_a_primary_has_lost(place, tmp_path):
     postgres.primary.start()
     publish(admin, 5)
     status = archived(admin)
-    assert status["went_back"] == 1
+    assert status["rewinds"] == 1
     assert "the archive is older than before" in node.log()
     assert_all_once(postgres, admin)
     assert verified(admin, tmp_path)["equal"]
@@ -472,7 +472,7 @@ def test_keeps_the_archive_of_another_cluster(make_postgres, make_node):
     other = log_in(second)
     publish(other, 1, 2)
     wait_until(
-        lambda: has_reason(other.get("/v1/archive").json().get("trouble", ""), "archive_of_other_cluster"), "it says so"
+        lambda: has_reason(other.get("/v1/archive").json().get("error", ""), "archive_of_other_cluster"), "it says so"
     )
     assert ids(postgres, "release") == [1]
     assert other.get("/v1/archive").json()["revision"] == 0
@@ -494,7 +494,7 @@ def test_reports_invalid_settings_and_keeps_running(make_postgres, make_node, se
     node = make_node(**{**postgres.settings(), **settings})
     admin = log_in(node)
     publish(admin, 1)
-    wait_until(lambda: has_reason(admin.get("/v1/archive").json().get("trouble", ""), reason), reason)
+    wait_until(lambda: has_reason(admin.get("/v1/archive").json().get("error", ""), reason), reason)
     wait_until(lambda: has_reason(node.log(), reason), "so does its log")
 
 

@@ -151,7 +151,7 @@ def test_restores_nodes_and_archive_on_another_machine(place, command_of, make_n
         "backup", "restore", tmp_path / "today.ccbackup", "--with-archive", "--nothing-newer", "--yes"
     )
     assert restored["history"] == {
-        "where": f"{postgres.hosts}/{DATABASE}",
+        "location": f"{postgres.hosts}/{DATABASE}",
         "revision": then.position["revision"],
         "set_aside": "",
     }

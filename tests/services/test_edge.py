@@ -220,8 +220,8 @@ def test_publishes_continue_without_redis_and_are_copied_later(admin, copy, serv
     wait_until(lambda: copy.content(KEY), "what is published is copied")
     server.kill()
     server.forget()
-    status = wait_for_edge(admin, lambda edge: edge.get("trouble"), "the trouble is told")
-    assert str(server.port) in status["trouble"]
+    status = wait_for_edge(admin, lambda edge: edge.get("error"), "the trouble is told")
+    assert str(server.port) in status["error"]
     while_gone = publishing.published
     wait_until(lambda: publishing.published > while_gone + 100, "publishes go on")
     server.start()
@@ -229,7 +229,7 @@ def test_publishes_continue_without_redis_and_are_copied_later(admin, copy, serv
     done.set()
     assert publishing.join() > 100
     wait_until(lambda: copy.is_what_is_published(admin), "all is there")
-    wait_for_edge(admin, lambda edge: "trouble" not in edge and edge["lag_revisions"] == 0, "the trouble is over")
+    wait_for_edge(admin, lambda edge: "error" not in edge and edge["lag_revisions"] == 0, "the trouble is over")
 
 
 def test_paused_redis_delays_no_request(admin, copy, server):
@@ -238,7 +238,7 @@ def test_paused_redis_delays_no_request(admin, copy, server):
         for i in range(20):
             admin.publish(KEY, f"a: {i}\n")
         assert admin.read(KEY).text == "a: 19\n"
-        wait_for_edge(admin, lambda edge: has_reason(edge.get("trouble", ""), "redis_timed_out"), "the trouble is told")
+        wait_for_edge(admin, lambda edge: has_reason(edge.get("error", ""), "redis_timed_out"), "the trouble is told")
     finally:
         server.resume()
     copy.wait_for(KEY, "a: 19\n")
@@ -260,12 +260,12 @@ def test_follows_a_failover_and_writes_missing_changes_again(make_node, make_red
     primary.kill()
     new.wait_for(KEY, "a: 2\n")
     wait_until(lambda: new.is_what_is_published(admin), "all is there")
-    status = wait_for_edge(admin, lambda edge: edge["went_back"] == 1 and edge["lag_revisions"] == 0, "it is told")
+    status = wait_for_edge(admin, lambda edge: edge["rewinds"] == 1 and edge["lag_revisions"] == 0, "it is told")
     # The endpoints are those of the last check, which can be from before the failover.
     wait_for_edge(
         admin,
         lambda edge: (
-            "trouble" not in edge
+            "error" not in edge
             and [(each["address"], each["role"]) for each in edge["endpoints"]][:1] == [(replica.address, "primary")]
         ),
         "it goes on",
@@ -276,8 +276,8 @@ def test_follows_a_failover_and_writes_missing_changes_again(make_node, make_red
 def test_does_not_write_to_a_replica(make_node, make_redis):
     cache = make_redis(replica=True)
     admin = log_in(make_node(**{**cache.settings(), "cache_port": cache.replicas[0].port}))
-    status = wait_for_edge(admin, lambda edge: edge.get("trouble"), "it is told")
-    assert has_reason(status["trouble"], "redis_not_primary") and "cache.sentinels" in status["trouble"]
+    status = wait_for_edge(admin, lambda edge: edge.get("error"), "it is told")
+    assert has_reason(status["error"], "redis_not_primary") and "cache.sentinels" in status["error"]
 
 
 # --- copies of other clusters ---
@@ -292,9 +292,9 @@ def test_keeps_the_copy_of_another_cluster(make_node, cache, redis):
     second = log_in(node)
     second.publish(KEY, "a: of the second\n")
     status = wait_for_edge(
-        second, lambda edge: has_reason(edge.get("trouble", ""), "edge_copy_of_other_cluster"), "it is refused"
+        second, lambda edge: has_reason(edge.get("error", ""), "edge_copy_of_other_cluster"), "it is refused"
     )
-    assert "cache.key_prefix" in status["trouble"]
+    assert "cache.key_prefix" in status["error"]
     levels = wait_until(
         lambda: [record["level"] for record in node.records() if record["message"] == "cannot write the edge copy"],
         "the log says so, too",
@@ -364,20 +364,20 @@ def test_status_is_in_api_command_health_and_metrics(node, admin, copy, server, 
 
     server.kill()
     admin.publish(KEY, "a: 2\n")
-    wait_for_edge(admin, lambda edge: edge.get("trouble") and edge["lag_revisions"] >= 1, "it is told")
+    wait_for_edge(admin, lambda edge: edge.get("error") and edge["lag_revisions"] >= 1, "it is told")
     state, check = health_of_edge(admin)
     assert state == "degraded" and check["status"] == "failing" and str(server.port) not in check["message"]
     assert node.probe("/readyz") == 200
     wait_until(lambda: node.metrics()["config_center_edge_errors_total"] >= 1, "the writer has noticed it, too")
     assert node.metrics()["config_center_edge_up"] == 0
-    assert "trouble" in command("cluster", "edge", "status").stdout
+    assert "\nerror  " in command("cluster", "edge", "status").stdout
 
 
 def test_authenticates_and_reports_a_wrong_password(make_node, make_redis):
     cache = make_redis()
     node = make_node(**{**cache.settings(), "cache_password": "another"})
-    status = wait_for_edge(log_in(node), lambda edge: edge.get("trouble"), "it is told")
-    assert "cache.password" in status["trouble"] and "another" not in node.log()
+    status = wait_for_edge(log_in(node), lambda edge: edge.get("error"), "it is told")
+    assert "cache.password" in status["error"] and "another" not in node.log()
     node.restart(cache_password=cache.password)
     wait_until(Copy(cache.client()).position, "there is a copy")
 

@@ -27,7 +27,7 @@ def test_copy_follows_a_failover_and_every_node_reports_refused_writes(edged):
     for setting, says in (("min-replicas-to-write", "NOREPLICAS"), ("maxmemory", "OOM")):
         edged.redis.client().config_set(setting, 1)
         for number in edged.group.nodes:
-            wait_until(lambda: says in edged.status(number).get("trouble", ""), f"node {number} reports {says}")
+            wait_until(lambda: says in edged.status(number).get("error", ""), f"node {number} reports {says}")
         edged.redis.client().config_set(setting, 0)
     for number in edged.group.nodes:
-        wait_until(lambda: "trouble" not in edged.status(number), f"node {number} reports no trouble")
+        wait_until(lambda: "error" not in edged.status(number), f"node {number} reports no trouble")

@@ -47,11 +47,11 @@ export async function errorOf(response: Response): Promise<ApiError> {
 // What to tell the user, in the current language: of anything thrown, of an error inside a response, or of a problem.
 export function messageOf(error: unknown): string {
   if (typeof error !== "object" || error === null || !("message" in error)) return String(error);
-  return translateError("sentence" in error ? error.sentence : error) ?? String(error.message);
+  return translateError("localized_message" in error ? error.localized_message : error) ?? String(error.message);
 }
 
 // The same for a problem of a text, without the config's name and the position: these are shown beside it.
-export function shortMessageOf({ message, reason, sentence }: components["schemas"]["Problem"]): string {
+export function shortMessageOf({ message, reason, localized_message: sentence }: components["schemas"]["Problem"]): string {
   const short =
     sentence && ["syntax_error", "content_refused"].includes(sentence.reason) ? sentence.values["problem"] : sentence;
   return translateError(short) ?? (reason || message);

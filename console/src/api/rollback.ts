@@ -2,12 +2,12 @@
 import { api, ask, type Schemas } from "./client";
 import { emergencyHeader } from "./rules";
 
-// What one revision has changed; with `force` also configs that were changed again. Or all of a place, such as prod/shop,
+// What one revision has changed; with `force` also configs that were changed again. Or all of a scope, such as prod/shop,
 // back to a revision or a time. Or one config back to a release.
 export type Target = (
-  | { revision: number; place?: string | undefined; force?: boolean }
-  | { place: string; to: string }
-  | { place: string; release: number }
+  | { revision: number; scope?: string | undefined; force?: boolean }
+  | { scope: string; to: string }
+  | { scope: string; release: number }
 ) & { keep_passwords?: boolean | undefined };
 
 export type Preview = Schemas["RollbackPreview"];

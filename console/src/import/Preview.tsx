@@ -9,7 +9,7 @@ import type { Package } from "./files";
 import { ImportDifference } from "./ImportDifference";
 import { texts } from "./texts";
 
-type Imported = Schemas["Imported"];
+type Imported = Schemas["ImportResult"];
 type Kind = "new" | "changed" | "equal" | "deleted";
 
 interface Line {
@@ -140,9 +140,9 @@ export function Preview({ result, files, application }: Props) {
           {passwords.length > 10 && ", …"}
         </Text>
       )}
-      {result.left_out.length > 0 && (
+      {result.skipped.length > 0 && (
         <Text size="xs" c="dimmed" mt="xs">
-          {t("left_out", { names: result.left_out.join(", ") })}
+          {t("left_out", { names: result.skipped.join(", ") })}
         </Text>
       )}
     </section>

@@ -62,7 +62,7 @@ export default function BackToTime({ close, ...first }: Props) {
         {place && to && to === settled && (
           <RollBackForm
             key={`${place} ${to}`}
-            target={{ place, to }}
+            target={{ scope: place, to }}
             title={t("back_to", { place, to: kind === "time" ? exactTime(new Date(to)) : t("revision", { revision }) })}
             close={close}
           />

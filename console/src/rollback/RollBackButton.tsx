@@ -15,7 +15,7 @@ export function RollBackDialog({ revision, place, close }: OfRevision & { close:
   const title = useTexts(texts)("of_revision", { revision });
   return (
     <Modal opened onClose={close} title={title} size="lg">
-      <RollBackForm target={{ revision, place }} title={title} close={close} />
+      <RollBackForm target={{ revision, scope: place }} title={title} close={close} />
     </Modal>
   );
 }

@@ -96,7 +96,7 @@ Result<> add_application(Session& session, const AppOptions& options) {
 Result<> set_application(Session& session, const AppOptions& options) {
   const contract::PutApplicationRequest change = build_application_change(options);
   if (contract::to_json(change).as_object().empty())
-    return usage_error(tr("specify what to change: --team, --description, --reader or --anonymous-read"));
+    return usage_error(tr("specify what to change: --team, --description, --parser or --anonymous-read"));
   TRYV(session.call(contract::kReadApplication, {change.name}));
   if (!options.allow_anonymous_environments.empty() && !ApplicationNameFormatter(session).is_shared(change.name))
     session.notice_text = tr(
@@ -144,9 +144,9 @@ Result<> remove_application(Session& session, const AppOptions& options) {
 void add_application_options(CLI::App& command, AppOptions& options) {
   command.add_option("--description", options.change.description, "Description of the application")->type_name("TEXT");
   command
-      .add_option("--reader", options.parsers,
+      .add_option("--parser", options.parsers,
                   "Parser that reads the configs, such as spring-boot@3.5; may be repeated; none: unknown")
-      ->type_name("READER");
+      ->type_name("PARSER");
 }
 
 }  // namespace
@@ -179,7 +179,7 @@ void add_app_command(CLI::App& root, Session& session) {
   command->footer(format_examples({"config-center app add shop", "config-center app add cart --team sales"}));
   set_handler(*command, session, [&session, options] { return add_application(session, *options); });
 
-  command = add_named_command("set", "Change team, description, readers or anonymous access; omitted options stay unchanged");
+  command = add_named_command("set", "Change team, description, parsers or anonymous access; omitted options stay unchanged");
   CLI::Option* team = command->add_option("--team", options->change.team, "Team that owns the application; \"\": none")
                           ->type_name("TEAM");
   command->add_option("--config", options->config, "For the shared application: assign only this config to the team")
@@ -198,7 +198,7 @@ void add_app_command(CLI::App& root, Session& session) {
   command->footer(
       format_examples({"config-center app set shop --team sales", "config-center app set shop --anonymous-read dev",
                 "config-center app set application --config redis.yaml --team sales",
-                "config-center app set shop --reader spring-boot@3.5 --reader pyyaml"}));
+                "config-center app set shop --parser spring-boot@3.5 --parser pyyaml"}));
   set_handler(*command, session, [&session, options] { return set_application(session, *options); });
 
   command = add_named_command("delete", "Delete an application with its roles and access keys; the history is kept");

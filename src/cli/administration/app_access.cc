@@ -63,7 +63,7 @@ Result<> export_access_report(Session& session, const AccessReportOptions& optio
                        const std::vector<contract::AccessEntry>& entries, const ApplicationNameFormatter& names) {
   // With the mark at the beginning, spreadsheets read it as UTF-8.
   std::string text =
-      "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal", "publish", "why"});
+      "\xEF\xBB\xBF" + format_csv_line({"application", "kind", "name", "description", "read", "reveal", "publish", "reason"});
   for (const contract::AccessEntry& entry : entries) {
     text += format_csv_line({options.query.application, entry.kind, entry.name, entry.description, format_list(entry.read_environments),
                       format_list(entry.reveal_environments), format_list(entry.publish_environments), format_access_reasons(entry, names)});

@@ -78,7 +78,7 @@ std::string format_receiver_status(const contract::SubscriptionResponse& subscri
 Result<> list_subscriptions(Session& session, const NotifyOptions& options) {
   TRY(const auto items, session.list_all(contract::kListSubscriptions, {}, options.page));
   return session.print(items.json, [&] {
-    TextTable table(translate_headers({"NAME", "PLACE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
+    TextTable table(translate_headers({"NAME", "SCOPE", "FORM", "ADDRESS", "RECEIVER", "EVENTS"}));
     for (const contract::SubscriptionResponse& subscription : items)
       table.add_row({subscription.name, format_subscription_scope(subscription), subscription.receiver_type, subscription.address, format_receiver_status(subscription), format_events(subscription)});
     return items.empty() ? tr("no subscriptions; add one with: config-center notify add NAME\n")

@@ -143,13 +143,13 @@ void add_diff_command(CLI::App& root, Session& session) {
       root, "diff", "Compare a config with its releases, its draft or a file; or two places or times, key by key");
   command->add_option("left", options->left, "environment[/application[/cluster[/name]]]")
       ->required()
-      ->type_name("PLACE");
+      ->type_name("SCOPE");
   command
       ->add_option("right", options->right,
                    "A second place. Or, for a config, A..B: each a release, draft, published, or @REVISION of a gray "
                    "release; A alone: compared with "
                    "published; default: published..draft")
-      ->type_name("PLACE|A..B");
+      ->type_name("SCOPE|A..B");
   command->add_option("--left-at", options->left_as_of, "Compare the left side as of this revision or time")
       ->type_name("REVISION|TIME");
   command->add_option("--right-at", options->right_as_of, "Compare the right side as of this revision or time")

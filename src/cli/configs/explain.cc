@@ -221,10 +221,10 @@ void add_explain_command(CLI::App& root, Session& session) {
       root, "explain",
       "Show where a value comes from and who changed it, or who last changed each line of a config (blame)");
   command
-      ->add_option("place", options->scope,
+      ->add_option("scope", options->scope,
                    "environment/application[/cluster], for one key or for all; or a config, if KEY is omitted")
       ->required()
-      ->type_name("PLACE");
+      ->type_name("SCOPE");
   CLI::Option* name = command
                           ->add_option("key", request.key,
                                        "The full name of the key, such as pool.size; exit status 1 if it has no value")

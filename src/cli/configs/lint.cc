@@ -159,9 +159,9 @@ void add_lint_command(CLI::App& root, Session& session) {
       root, "lint", "Check files for content that common parsers reject or read differently; no server required");
   command->add_option("files", options->files, "Files to check; - for standard input")->required()->type_name("FILE");
   command
-      ->add_option("--reader", options->parsers,
+      ->add_option("--parser", options->parsers,
                    "Parser that the application uses, such as spring-boot@3.5; may be repeated. Default: common ones")
-      ->type_name("READER");
+      ->type_name("PARSER");
   command->add_option("--format", options->format, "Format; default: inferred from the file name")
       ->type_name("FORMAT")
       ->check(one_of(supported_format_names()));
@@ -172,7 +172,7 @@ void add_lint_command(CLI::App& root, Session& session) {
   command->add_flag("--fix", options->fix, "Fix problems that have only one possible correction");
   command->footer(format_examples({
       "config-center lint application.yaml",
-      "config-center lint --strict --reader spring-boot@3.5 config/*.yaml",
+      "config-center lint --strict --parser spring-boot@3.5 config/*.yaml",
       "config-center lint --schema schema.json application.yaml",
       "config-center lint -o json application.properties",
   }));

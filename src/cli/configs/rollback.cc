@@ -377,7 +377,7 @@ void add_rollback_command(CLI::App& root, Session& session) {
   auto options = std::make_shared<RollbackOptions>();
   CLI::App* command =
       add_command(root, "rollback", "Republish an earlier release, revert a revision, or restore to a point in time");
-  command->add_option("place", options->scope, "environment[/application[/cluster[/name]]]")->type_name("PLACE");
+  command->add_option("scope", options->scope, "environment[/application[/cluster[/name]]]")->type_name("SCOPE");
   command->add_option("release", options->release_number, "Release to roll back to; default: the previous one")
       ->check(positive_integer())
       ->type_name("RELEASE");

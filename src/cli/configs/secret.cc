@@ -78,7 +78,7 @@ void add_encrypt_command(CLI::App& group, Session& session) {
   CLI::App* command =
       add_command(group, "encrypt",
                   "Encrypt one value, leaving the rest of the config readable; only its application can decrypt it");
-  command->add_option("place", options->scope, "environment/application, or a config")->required()->type_name("PLACE");
+  command->add_option("scope", options->scope, "environment/application, or a config")->required()->type_name("SCOPE");
   command
       ->add_option("--file", options->file,
                    "File with the exact value; default: one line from the terminal or standard input")
@@ -95,7 +95,7 @@ void add_decrypt_command(CLI::App& group, Session& session) {
   auto options = std::make_shared<DecryptOptions>();
   CLI::App* command =
       add_command(group, "decrypt", "Decrypt a single value; requires the reveal permission, and is audited");
-  command->add_option("place", options->scope, "environment/application, or a config")->required()->type_name("PLACE");
+  command->add_option("scope", options->scope, "environment/application, or a config")->required()->type_name("SCOPE");
   command->add_option("text", options->ciphertext, "The entire SEALED(...) string")->required()->type_name("TEXT");
   command->footer(format_examples({
       "config-center secret decrypt dev/shop \"$(printf %s example | config-center secret encrypt dev/shop)\"",

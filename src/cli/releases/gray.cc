@@ -305,7 +305,7 @@ void add_gray_command(CLI::App& root, Session& session) {
 
   command = add_command(*group, "list", "List gray releases and their instance counts");
   command->add_option("where", options->scope, "Config, or environment[/application[/cluster]]; default: all")
-      ->type_name("PLACE");
+      ->type_name("SCOPE");
   command->footer(format_examples({
       "config-center gray list",
       "config-center gray list prod/shop/default/application.yaml",

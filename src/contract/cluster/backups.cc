@@ -10,18 +10,18 @@ RecordDescriptor describe(TypeTag<BackupInfo> tag) {
                 member<&T::outcome>("outcome").schema(R"({"enum": ["verified", "not_verified", "unreadable"]})"),
                 member<&T::verified_at>("verified", "When all its rows were read for verification"),
                 member<&T::restore_tested_at>("restored", "When a node was restored from it and responded, as a test"),
-                member<&T::error>("trouble", "Why it cannot be read").omit_empty());
+                member<&T::error>("error", "Why it cannot be read").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ListBackupsResponse> tag) {
   using T = ListBackupsResponse;
   return make_record(
       tag, {.name = "Backups", .example = R"({"schedule": "0 3 * * *", "next": "2026-01-03T03:00:00.000Z",
-          "where": "/var/lib/config-center/backups/", "last_attempt": "2026-01-02T03:00:00.000Z",
+          "location": "/var/lib/config-center/backups/", "last_attempt": "2026-01-02T03:00:00.000Z",
           "successes": 1, "failures": 0, "items": [{"name": "20260102T030000Z-r42.ccbackup",
           "size": 81920, "time": "2026-01-02T03:00:00.120Z", "revision": 42, "outcome": "verified",
           "verified": "2026-01-02T03:00:01.300Z"}]})"},
-      member<&T::location>("where", "The folder or the object store"), member<&T::backups>("items"),
+      member<&T::location>("location", "The folder or the object store"), member<&T::backups>("items"),
       member<&T::successes>("successes",
                             "The number of this node's successful backups since it started; failures likewise"),
       member<&T::failures>("failures"),

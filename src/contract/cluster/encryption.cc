@@ -22,7 +22,7 @@ RecordDescriptor describe(TypeTag<ObserverKeyStatus> tag) {
   using T = ObserverKeyStatus;
   return make_record(tag, {.name = "ObserverKeys"}, member<&T::node>("node"),
                 member<&T::environments>("environments", "The environments whose data keys it receives; * means all"),
-                member<&T::has_voter_key>("has_key_of_voters",
+                member<&T::has_voter_key>("has_voter_key",
                                               "It has the security.encryption_key of the voters, and so can decrypt "
                                               "everything"));
 }
@@ -34,7 +34,7 @@ RecordDescriptor describe(TypeTag<EncryptionStatus> tag) {
       {.name = "Encryption",
        .example = R"({"keys": 1, "current": true, "retired": true, "uses": [{"id": "5f1c09aa", "state": "current",
           "contents": 12, "values": 3, "credentials": 7, "archived": 40}],
-          "observers": [{"node": 4, "environments": ["prod"], "has_key_of_voters": false}]})"},
+          "observers": [{"node": 4, "environments": ["prod"], "has_voter_key": false}]})"},
       member<&T::key_count>(
           "keys",
           "The number of encryption keys for secret configs; the latest is used to encrypt. 0 for a moment after a "

@@ -86,7 +86,7 @@ RecordDescriptor describe(TypeTag<Instance> tag) {
       member<&T::is_outdated>("behind", "Whether there is a newer release"),
       member<&T::state>("state", "What is known about the instance and the content that it last received"),
       member<&T::refusal>("refusal", "The last content that it refused, even if it has received other content since"),
-      member<&T::received_at>("got", "When it got its last content").omit_empty(),
+      member<&T::received_at>("received", "When it got its last content").omit_empty(),
       member<&T::last_seen_at>("seen", "The time of its latest request"),
       member<&T::node>("node", "The node that got this request").omit_empty(),
       member<&T::site>("site", "The site of that node; absent: the default site").omit_empty(),
@@ -122,7 +122,7 @@ RecordDescriptor describe(TypeTag<ReleaseInstanceCount> tag) {
 
 RecordDescriptor describe(TypeTag<ApplicationInstanceCount> tag) {
   using T = ApplicationInstanceCount;
-  return make_record(tag, {.name = "InstancesOfApplication"}, member<&T::application>("application", "Empty: not known"),
+  return make_record(tag, {.name = "ApplicationInstances"}, member<&T::application>("application", "Empty: not known"),
                 member<&T::instances>("instances"), member<&T::states>("states"));
 }
 

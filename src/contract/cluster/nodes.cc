@@ -78,7 +78,7 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
                              "voter; observer: replicates and serves reads, but does not vote; joining: "
                              "becomes a voter when it has caught up")
           .schema(R"({"enum": ["voter", "observer", "joining"]})"),
-      member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(), member<&T::is_leader>("leads"),
+      member<&T::site>("site", "Its raft.site; absent: the default site").omit_empty(), member<&T::is_leader>("is_leader").formerly("leads"),
       member<&T::reachable>("reachable",
                             "Whether it responded within the election timeout. This and the following members "
                             "come from the leader. Absent: unknown, because there is no answer from a leader."),
@@ -103,15 +103,15 @@ RecordDescriptor describe(TypeTag<MemberInfo> tag) {
 RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
   using T = ClusterStatus;
   return make_record(tag,
-                {.name = "Group",
+                {.name = "ClusterStatus",
                  .description = "The members after a change, as known by this node",
                  .example = R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": false, "reachable": true, "match": 57,
+          "membership": "voter", "is_leader": false, "reachable": true, "match": 57,
           "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "voter",
-          "leads": false, "reachable": false, "match": 41, "behind": 16}, {"node": 4,
-          "address": "10.0.0.4:7848", "membership": "joining", "leads": false, "reachable": false,
+          "is_leader": false, "reachable": false, "match": 41, "behind": 16}, {"node": 4,
+          "address": "10.0.0.4:7848", "membership": "joining", "is_leader": false, "reachable": false,
           "match": 0, "behind": 57}]})"},
                 member<&T::node_id>("node_id"),
                 member<&T::role>("role").schema(R"({"enum": ["unavailable", "follower", "candidate", "leader"]})"),
@@ -121,7 +121,7 @@ RecordDescriptor describe(TypeTag<ClusterStatus> tag) {
                                   "The node has no contact with a leader, is behind it, or is slow: "
                                   "other nodes may have acknowledged newer changes"),
                 member<&T::members>("members"),
-                member<&T::error>("trouble", "Why changes are refused; absent: they are accepted").omit_empty());
+                member<&T::error>("error", "Why changes are refused; absent: they are accepted").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ObjectCounts> tag) {
@@ -148,10 +148,10 @@ RecordDescriptor describe(TypeTag<NodeStatus> tag) {
           "applied": 57, "revision": 42, "version": "2.0.0", "counts": {"environments": 3,
           "applications": 1, "configs": 1, "releases": 3, "drafts": 0, "users": 2, "keys": 1,
           "audit_records": 917}, "stale": false, "members": [{"node": 1, "address": "10.0.0.1:7848",
-          "membership": "voter", "leads": true, "reachable": true, "match": 57,
+          "membership": "voter", "is_leader": true, "reachable": true, "match": 57,
           "behind": 0}, {"node": 2, "address": "10.0.0.2:7848", "membership": "voter",
-          "leads": false, "reachable": true, "match": 57, "behind": 0}, {"node": 3,
-          "address": "10.0.0.3:7848", "membership": "voter", "leads": false, "reachable": false,
+          "is_leader": false, "reachable": true, "match": 57, "behind": 0}, {"node": 3,
+          "address": "10.0.0.3:7848", "membership": "voter", "is_leader": false, "reachable": false,
           "match": 41, "behind": 16}], "checksum": {"revision": 42, "applied": 57,
           "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3"}})"},
       flattened_member<&T::cluster>(), member<&T::cluster_id>("cluster_id"),
@@ -181,7 +181,7 @@ RecordDescriptor describe(TypeTag<NodeStatusRequest> tag) {
 
 RecordDescriptor describe(TypeTag<AddMemberRequest> tag) {
   using T = AddMemberRequest;
-  return make_record(tag, {.name = "NewMember", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
+  return make_record(tag, {.name = "AddMemberRequest", .example = R"({"node": 4, "address": "10.0.0.4:7848", "observer": false})"},
                 member<&T::node>("node"), member<&T::address>("address", "host:port, its raft.address"),
                 member<&T::observer>("observer", "The node will never vote").defaulted());
 }
@@ -202,7 +202,7 @@ RecordDescriptor describe(TypeTag<ChangeMembershipRequest> tag) {
 
 RecordDescriptor describe(TypeTag<TransferLeadershipRequest> tag) {
   using T = TransferLeadershipRequest;
-  return make_record(tag, {.name = "Transfer", .example = R"({"to": 2})"},
+  return make_record(tag, {.name = "LeadershipTransfer", .example = R"({"to": 2})"},
                 member<&T::target>("to", "The new leader; default: the most up-to-date node"));
 }
 

@@ -132,11 +132,11 @@ inline constexpr Operation<ChangeMembershipRequest, ClusterStatus> kChangeNode{
                      "The membership was changed; a new voter is joining until it has caught up",
                      {},
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": false, "reachable": true, "match": 57,
+          "membership": "voter", "is_leader": false, "reachable": true, "match": 57,
           "behind": 0}, {"node": 3, "address": "10.0.0.3:7848", "membership": "observer",
-          "leads": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
+          "is_leader": false, "reachable": false, "match": 41, "behind": 16}]})"}}},
      .extra_statuses = {404}}};
 
 inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveNode{
@@ -149,9 +149,9 @@ inline constexpr Operation<RemoveMemberRequest, ClusterStatus> kRemoveNode{
                      "The node was removed",
                      {},
                      R"({"node_id": 1, "role": "leader", "leader_id": 1, "term": 2, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": true,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": true,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
+          "membership": "voter", "is_leader": false, "reachable": true, "match": 57, "behind": 0}]})"}}},
      .extra_statuses = {404}}};
 
 inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLeadership{
@@ -165,10 +165,10 @@ inline constexpr Operation<TransferLeadershipRequest, ClusterStatus> kTransferLe
                      "The new leader is active",
                      {},
                      R"({"node_id": 1, "role": "follower", "leader_id": 2, "term": 3, "stale": false,
-          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "leads": false,
+          "members": [{"node": 1, "address": "10.0.0.1:7848", "membership": "voter", "is_leader": false,
           "reachable": true, "match": 57, "behind": 0}, {"node": 2, "address": "10.0.0.2:7848",
-          "membership": "voter", "leads": true}, {"node": 3, "address": "10.0.0.3:7848",
-          "membership": "voter", "leads": false}]})"}}},
+          "membership": "voter", "is_leader": true}, {"node": 3, "address": "10.0.0.3:7848",
+          "membership": "voter", "is_leader": false}]})"}}},
      .extra_statuses = {404}}};
 
 }  // namespace cc::contract

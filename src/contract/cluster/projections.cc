@@ -21,7 +21,7 @@ RecordDescriptor describe(TypeTag<ProjectionStatus::Endpoint> tag) {
   return make_record(tag, {}, member<&T::address>("address"),
                 member<&T::role>("role", "Empty if the server does not respond")
                     .schema(R"({"enum": ["primary", "replica", ""]})"),
-                member<&T::revision>("revision"), member<&T::error>("trouble").omit_empty());
+                member<&T::revision>("revision"), member<&T::error>("error").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ProjectionStatus::ConnectionCounts> tag) {
@@ -39,8 +39,8 @@ RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
           "endpoints": [{"address": "10.0.0.11:5432", "role": "primary",
           "revision": 42}, {"address": "10.0.0.12:5432", "role": "replica",
           "revision": 42}, {"address": "10.0.0.13:5432", "role": "", "revision": 41,
-          "trouble": "PostgreSQL at 10.0.0.13:5432: could not connect to server"}], "batches": 17,
-          "errors": 0, "connects": 3, "went_back": 0, "connections": {"open": 3, "in_use": 0}})"},
+          "error": "PostgreSQL at 10.0.0.13:5432: could not connect to server"}], "batches": 17,
+          "errors": 0, "connects": 3, "rewinds": 0, "connections": {"open": 3, "in_use": 0}})"},
       member<&T::revision>("revision", "The copy contains everything up to this revision"),
       member<&T::lag_revisions>("lag_revisions", "The number of this node's revisions that the copy lacks"),
       member<&T::lag>("lag_seconds", "The age of the oldest change that the copy lacks")
@@ -51,9 +51,9 @@ RecordDescriptor describe(TypeTag<ProjectionStatus> tag) {
       member<&T::batch_count>(
           "batches", "The number of batches written since this node started; the following counters also start then"),
       member<&T::error_count>("errors"), member<&T::connect_count>("connects"),
-      member<&T::rewind_count>("went_back", "How often the copy was found to have lost data"),
+      member<&T::rewind_count>("rewinds", "How often the copy was found to have lost data"),
       member<&T::connections>("connections"),
-      member<&T::error>("trouble", "Why the copy is not progressing; absent if it is").omit_empty());
+      member<&T::error>("error", "Why the copy is not progressing; absent if it is").omit_empty());
 }
 
 RecordDescriptor describe(TypeTag<ArchivePosition> tag) {
@@ -77,7 +77,7 @@ RecordDescriptor describe(TypeTag<ArchiveRowCounts> tag) {
 RecordDescriptor describe(TypeTag<VerifyArchiveResponse> tag) {
   using T = VerifyArchiveResponse;
   return make_record(tag,
-                {.name = "Verified",
+                {.name = "ArchiveVerification",
                  .example = R"({"until": {"release": 120, "audit": 917}, "archive": {"release": 120, "audit": 917},
           "compared": {"releases": 120, "audit_records": 917}, "differences": [], "all": true})"},
                 member<&T::verified_until>("until"), member<&T::archive_position>("archive"), member<&T::compared>("compared"),

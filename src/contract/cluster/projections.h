@@ -77,7 +77,7 @@ inline constexpr Operation<Empty, ProjectionStatus> kReadEdge{
                      {},
                      R"({"revision": 42, "lag_revisions": 0, "lag_seconds": 0.0, "writing": true,
           "endpoints": [{"address": "10.0.0.21:6379", "role": "primary", "revision": 42}],
-          "batches": 17, "errors": 0, "connects": 1, "went_back": 0, "connections": {"open": 1,
+          "batches": 17, "errors": 0, "connects": 1, "rewinds": 0, "connections": {"open": 1,
           "in_use": 1}})"}}},
      .extra_statuses = {404},
      .excluded_statuses = {403}}};

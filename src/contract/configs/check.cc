@@ -6,7 +6,7 @@ namespace cc::contract {
 
 RecordDescriptor describe(TypeTag<CheckConfigRequest> tag) {
   using T = CheckConfigRequest;
-  return make_record(tag, {.name = "ContentToCheck", .example = R"({"address": "prod/order-service/default/application.yaml",
+  return make_record(tag, {.name = "CheckRequest", .example = R"({"address": "prod/order-service/default/application.yaml",
                    "content": "port: 1\nhost: a\nport: 2\n"})"},
                 member<&T::address>("address").formerly("key"), member<&T::content>("content").defaulted(),
                 member<&T::format>("format", "Default: the config's format, or else the format implied by its name")
@@ -27,7 +27,7 @@ RecordDescriptor describe(TypeTag<PlaintextSecret> tag) {
 }
 
 RecordDescriptor describe(TypeTag<CheckConfigResponse> tag) {
-  return make_record(tag, {.name = "Checked", .example = R"json({"format": "yaml", "problems": [
+  return make_record(tag, {.name = "CheckResult", .example = R"json({"format": "yaml", "problems": [
                    {"severity": "error", "line": 3, "column": 5,
                     "message": "application.yaml: line 3, column 5: duplicate key \"port\" (first on line 1)",
                     "reason": "duplicate key \"port\" (first on line 1)", "code": "syntax", "text": "port: 2",

@@ -194,7 +194,7 @@ const Codec& get_codec(TypeTag<ConfigWrite>) {
 RecordDescriptor describe(TypeTag<WriteConfigsRequest> tag) {
   using T = WriteConfigsRequest;
   return with_validator<T, validate_writes>(make_record(
-      tag, {.name = "Writes", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
+      tag, {.name = "WriteRequest", .description = "At most 1,000 configs, with no duplicates", .example = R"({"configs": [
                 {"address": "prod/order-service/default/application.yaml", "content": "pool: 20\n", "if_match": 42},
                 {"address": "prod/order-service/default/old.yaml", "delete": true},
                 {"address": "prod/order-service/default/logback.xml", "draft_revision": 44, "if_match": 41}]})"},
@@ -226,7 +226,7 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigRequest> tag) {
 RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
   using T = ReadMergedConfigResponse;
   return make_record(
-      tag, {.name = "Merged", .example = R"({"revision": 42, "secret": false, "sources": [
+      tag, {.name = "MergedConfig", .example = R"({"revision": 42, "secret": false, "sources": [
                    "dev/shop/default/application-dev.yml", "dev/shop/default/application.yml",
                    "dev/application/default/application.yml"], "keys": {"server.port": "8080", "hosts[0]": "a"}})"},
       member<&T::revision>("revision", "The latest revision among the sources; 0 if there are none"),
@@ -236,7 +236,7 @@ RecordDescriptor describe(TypeTag<ReadMergedConfigResponse> tag) {
           "The configs and their documents, in order of priority: the first one with a key provides its value"),
       member<&T::keys>("keys"), member<&T::document>("document", "Only with the parameter as"),
       member<&T::omitted_configs>(
-          "left_out", "Without the parameter configs: the names of the other configs of the application; at most 100")
+          "skipped", "Without the parameter configs: the names of the other configs of the application; at most 100")
           .omit_empty());
 }
 

@@ -119,7 +119,7 @@ RecordDescriptor describe(TypeTag<ExplainKeyResponse> tag) {
                            "it is secret"),
       member<&T::overridden>("overridden", "The values of the key that the instance does not get"),
       member<&T::configs>("configs", "The configs that were merged, in order of priority"),
-      member<&T::omitted_configs>("left_out", "As for /v1/merged").omit_empty(),
+      member<&T::omitted_configs>("skipped", "As for /v1/merged").omit_empty(),
       member<&T::unreadable>("unread", "What could not be read. Unless it is empty, the instance may get another value"),
       member<&T::similar_keys>(
           "similar",

@@ -53,23 +53,23 @@ RecordDescriptor describe(TypeTag<ImportedConfig> tag) {
 }
 
 RecordDescriptor describe(TypeTag<ImportConflict> tag) {
-  return make_record(tag, {}, member<&ImportConflict::address>("address"), member<&ImportConflict::error>("why"));
+  return make_record(tag, {}, member<&ImportConflict::address>("address"), member<&ImportConflict::error>("reason"));
 }
 
 RecordDescriptor describe(TypeTag<ImportResponse> tag) {
   using T = ImportResponse;
   return make_record(
       tag,
-      {.name = "Imported",
+      {.name = "ImportResult",
        .description = "What an import did, or would do",
        .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
          "release": 3, "revision": 42, "md5": "65d12ed8d6d0dd9c1bd63adbeafcd5ab",
          "sha256": "c0b9dc8a9b2d8b9d3c0cd0b9d7d7a2c70f6d1f8a47ad6b9e2f27f8a8f0f2b0c3", "unchanged": false,
-         "format": "yaml"}], "deleted": [], "left_out": [], "as_text": [], "compared": true})"},
+         "format": "yaml"}], "deleted": [], "skipped": [], "as_text": [], "compared": true})"},
       member<&T::revision>("revision", "The revision of the commit; the latest one if nothing changed"),
       member<&T::published>("published"),
       member<&T::deleted>("deleted", "The deleted configs, which .config-center.json marks as removed"),
-      member<&T::skipped_files>("left_out", "Skipped files of operating systems, such as .DS_Store"),
+      member<&T::skipped_files>("skipped", "Skipped files of operating systems, such as .DS_Store"),
       member<&T::imported_as_text>("as_text", "The configs that contain JSON with comments, and were published as text"),
       member<&T::revisions_compared>("compared",
                            "Whether the revisions in the zip were compared: it was exported from the same place in the "
@@ -85,7 +85,7 @@ RecordDescriptor describe(TypeTag<ImportResponse> tag) {
       member<&T::imported_history_count>("earlier_releases", "The number of earlier releases that entered the history")
           .omit_empty(),
       member<&T::skipped_history_count>(
-          "history_left_out",
+          "skipped_releases",
           "The number of earlier releases left out of the history: they are too large, have no timestamp or belong to "
           "a rollout, or the caller does not administer their application")
           .omit_empty());

@@ -28,13 +28,13 @@ json::object embedded_error_schema(json::object&) {
 
 json::object validation_failure_schema(json::object& named_schemas) {
   json::object schema = json::parse(R"({"type": "object", "description": "Why it is invalid", "required": ["message"],
-    "properties": {"message": {"type": "string"}, "sentence": {}, "line": {"type": "integer", "minimum": 1},
+    "properties": {"message": {"type": "string"}, "localized_message": {}, "line": {"type": "integer", "minimum": 1},
       "column": {"type": "integer", "minimum": 1}, "reason": {"type": "string"},
       "problems": {"type": "array", "description": "All problems, if there are several", "items": {"type": "object",
         "required": ["line", "column", "reason"], "properties": {"line": {"type": "integer", "minimum": 1},
           "column": {"type": "integer", "minimum": 1}, "reason": {"type": "string"}}}}}})")
                             .as_object();
-  schema["properties"].at("sentence") = get_codec(TypeTag<WireLocalizedMessage>()).make_schema(named_schemas);
+  schema["properties"].at("localized_message") = get_codec(TypeTag<WireLocalizedMessage>()).make_schema(named_schemas);
   return schema;
 }
 
@@ -65,7 +65,7 @@ const Codec& get_codec(TypeTag<ValidationFailure>) {
 }
 
 RecordDescriptor describe(TypeTag<lint::Interpretation> tag) {
-  return make_record(tag, {}, member<&lint::Interpretation::parser_names>("readers"),
+  return make_record(tag, {}, member<&lint::Interpretation::parser_names>("parsers"),
                 member<&lint::Interpretation::value>("reads", "What these parsers read, or: refused"));
 }
 
@@ -81,7 +81,7 @@ RecordDescriptor describe(TypeTag<Warning> tag) {
                 member<&T::column>("column", "The column, in characters").schema(kPositiveIntegerSchema),
                 member<&T::text>("text", kLineTextDescription), member<&T::message>("message"),
                 member<&T::interpretations>("readings"), member<&T::suggestion>("write", kSuggestionDescription),
-                member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("sentence"));
+                member<&T::fixable>("fixable", kFixableDescription), member<&T::localized>("localized_message"));
 }
 
 std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings) {
@@ -95,7 +95,7 @@ std::vector<Warning> to_warnings(const std::vector<lint::Problem>& findings) {
 RecordDescriptor describe(TypeTag<WireLocalizedMessage> tag) {
   return make_record(
       tag,
-      {.name = "Sentence",
+      {.name = "LocalizedMessage",
        .description = "The message in language-independent form: the reason and the values of its error"},
       member<&WireLocalizedMessage::reason>("reason", "Names this error, for programs and translations. New releases add reasons"),
       member<&WireLocalizedMessage::values>(
@@ -116,7 +116,7 @@ RecordDescriptor describe(TypeTag<Problem> tag) {
                 member<&T::text>("text", kLineTextDescription),
                 member<&T::message>("message", "The message, as for publishing"), member<&T::interpretations>("readings"),
                 member<&T::suggestion>("write", kSuggestionDescription), member<&T::fixable>("fixable", kFixableDescription),
-                member<&T::localized>("sentence"),
+                member<&T::localized>("localized_message"),
                 member<&T::reason>("reason", "The message without the config and the position"));
 }
 
@@ -144,7 +144,7 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
   using T = PublishResponse;
   return make_record(
       tag,
-      {.name = "Published",
+      {.name = "PublishResult",
        .description = "The new release",
        .example = R"({"address": "prod/order-service/default/application.yaml", "release": 3, "revision": 42,
          "md5": "0cc175b9c0f1b6a831c399e269772661",
@@ -173,7 +173,7 @@ RecordDescriptor describe(TypeTag<PublishResponse> tag) {
 RecordDescriptor describe(TypeTag<CommitResponse> tag) {
   using T = CommitResponse;
   return make_record(tag,
-                {.name = "Committed",
+                {.name = "CommitResult",
                  .description = "The changes of one commit",
                  .example = R"({"revision": 42, "published": [{"address": "prod/order-service/default/application.yaml",
                    "release": 3, "revision": 42, "md5": "0cc175b9c0f1b6a831c399e269772661",
@@ -185,7 +185,7 @@ RecordDescriptor describe(TypeTag<CommitResponse> tag) {
 RecordDescriptor describe(TypeTag<DeleteConfigResponse> tag) {
   using T = DeleteConfigResponse;
   return make_record(tag,
-                {.name = "Deleted",
+                {.name = "DeleteResult",
                  .description = "The config was deleted; its history is kept",
                  .example = R"({"address": "prod/order-service/default/application.yaml", "revision": 43, "release": 3})"},
                 member<&T::address>("address"),

@@ -47,8 +47,8 @@ RecordDescriptor describe(TypeTag<RecentChange> tag) {
   using T = RecentChange;
   return make_record(
       tag, {.name = "RecentChange", .example = R"({"revision": 42, "time": "2026-01-02T03:04:05.678Z",
-         "author": "zhang", "comment": "smaller pool", "action": "config.publish", "places": ["prod/order-service"],
-         "place_count": 1, "config_count": 1, "configs": [{"name": "prod/order-service/default/application.yaml",
+         "author": "zhang", "comment": "smaller pool", "action": "config.publish", "scopes": ["prod/order-service"],
+         "scope_count": 1, "config_count": 1, "configs": [{"name": "prod/order-service/default/application.yaml",
          "difference": "keys", "left_release": 2, "right_release": 3,
          "keys": [{"key": "pool.size", "left": "10", "right": "3"}]}], "instances": {"have": 11, "total": 12,
          "states": {"applied": 0, "refused": 0, "running": 11, "lost": 0, "unknown": 0}}})"},
@@ -61,8 +61,8 @@ RecordDescriptor describe(TypeTag<RecentChange> tag) {
       member<&T::change_request>("change_request").omit_empty(),
       member<&T::gray_name>("gray", "The name of the gray release").omit_empty(),
       member<&T::gray_percent>("gray_percent", "Its percentage after gray.start or gray.change").omit_empty(),
-      member<&T::scopes>("places", "The first 10 places, as environment/application"),
-      member<&T::scope_count>("place_count"), member<&T::config_count>("config_count"),
+      member<&T::scopes>("scopes", "The first 10 scopes, as environment/application"),
+      member<&T::scope_count>("scope_count"), member<&T::config_count>("config_count"),
       member<&T::configs>("configs", "The first 5, with 5 keys each"),
       member<&T::instances>("instances",
                             "The instances of the listed config that has the most; absent if none are known"),

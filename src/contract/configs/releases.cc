@@ -167,7 +167,7 @@ RecordDescriptor describe(TypeTag<ChangedResource> tag) {
 }
 
 RecordDescriptor describe(TypeTag<WatchRevisionsResponse> tag) {
-  return make_record(tag, {.name = "NewestRevision", .example = R"({"revision": 42, "changed": [
+  return make_record(tag, {.name = "LatestRevision", .example = R"({"revision": 42, "changed": [
                    {"kind": "config", "environment": "prod", "application": "order-service"}]})"},
                 member<&WatchRevisionsResponse::revision>("revision", "The value of after for the next request"),
                 member<&WatchRevisionsResponse::changed>("changed",

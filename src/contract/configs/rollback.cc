@@ -13,11 +13,11 @@ auto preview_revision_query_param() {
 RecordDescriptor describe(TypeTag<RollbackTarget> tag) {
   using T = RollbackTarget;
   return make_record(
-      tag, {}, query_param<&T::scope>("place", "environment[/application[/cluster[/name]]]", R"("prod/order-service")"),
+      tag, {}, query_param<&T::scope>("scope", "environment[/application[/cluster[/name]]]", R"("prod/order-service")"),
       query_param<&T::revision>("revision",
-                             "Revert the changes of this revision; with place, only the changes in that place", "42"),
-      query_param<&T::restore_point>("to", "Restore the place to its state as of this revision or time", R"("2026-01-02T03:04:05Z")"),
-      query_param<&T::release_number>("release", "If the place is a config: go back to this release", "2"),
+                             "Revert the changes of this revision; with scope, only the changes in that scope", "42"),
+      query_param<&T::restore_point>("to", "Restore the scope to its state as of this revision or time", R"("2026-01-02T03:04:05Z")"),
+      query_param<&T::release_number>("release", "If the scope is a config: go back to this release", "2"),
       query_param<&T::force>("force", "With revision: also configs that have changed since", "false"),
       query_param<&T::keep_passwords>("keep_passwords", "Keep the current values of passwords and encrypted values",
                                    "false"));

@@ -21,7 +21,7 @@ auto rollout_member() {
 }
 template <auto pointer>
 auto rollout_skip_reason_member() {
-  return member<pointer>("at_once", "Why it was published at once, although its environment requires steps")
+  return member<pointer>("rollout_skipped", "Why it was published at once, although its environment requires steps")
       .omit_empty()
       .schema(R"({"enum": ["new", "no_instances", "same_content"]})");
 }

@@ -90,7 +90,7 @@ RecordDescriptor describe(TypeTag<DeleteSchemaResponse> tag) {
 
 RecordDescriptor describe(TypeTag<ProposeSchemaRequest> tag) {
   return with_validator<ProposeSchemaRequest, validate_schema_samples>(make_record(
-      tag, {.name = "SamplesOfSchema", .example = R"({"configs": ["*/order-service/default/application.yaml"]})"},
+      tag, {.name = "SchemaSamples", .example = R"({"configs": ["*/order-service/default/application.yaml"]})"},
       member<&ProposeSchemaRequest::configs>(
           "configs", "Published configs, or patterns of addresses, for example the same config in several environments")
           .schema(R"({"minItems": 1})")));

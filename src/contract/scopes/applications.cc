@@ -16,7 +16,7 @@ RecordDescriptor describe(TypeTag<Application> tag) {
                    "description": "takes orders", "created": "2026-01-02T03:04:05.678Z"})"},
       member<&T::name>("name"), member<&T::team>("team", "The team that it belongs to").omit_empty(),
       member<&T::description>("description"), member<&T::created_at>("created"),
-      member<&T::parsers>("readers", kParsersDescription).omit_empty(),
+      member<&T::parsers>("parsers", kParsersDescription).omit_empty(),
       member<&T::config_teams>("config_teams",
                                "Shared application only: maps a config name to the team that owns it. Roles for that "
                                "team allow changes to the config, and the team's rules apply to those changes")
@@ -39,7 +39,7 @@ RecordDescriptor describe(TypeTag<PutApplicationRequest> tag) {
       {.name = "ApplicationChange", .description = "Absent members stay unchanged", .example = R"({"team": "sales"})"},
       application_path_param<&T::name>(),
       member<&T::team>("team", R"(A team that exists; "": none. The caller must administer the old and the new one)"),
-      member<&T::description>("description"), member<&T::parsers>("readers", kParsersDescription),
+      member<&T::description>("description"), member<&T::parsers>("parsers", kParsersDescription),
       member<&T::config_teams>("config_teams",
                                "Shared application only: maps a config name to the team that owns it; an empty string: "
                                "none. Other configs keep their teams"),

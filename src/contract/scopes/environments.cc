@@ -119,7 +119,7 @@ RecordDescriptor describe(TypeTag<EffectiveTeamRules> tag) {
   using T = EffectiveTeamRules;
   return make_record(
       tag,
-      {.name = "RulesInEffect",
+      {.name = "EffectiveRules",
        .description = "The rules for the applications of a team: the stricter of its own and the environment's"},
       member<&T::team>("team"), member<&T::applications>("applications", "Those that the caller may read"),
       member<&T::configs>("configs", "The shared configs that the team owns, as application/name").omit_empty(),
@@ -166,7 +166,7 @@ RecordDescriptor describe(TypeTag<EnvironmentUpdate> tag) {
 
 RecordDescriptor describe(TypeTag<CopyEnvironmentRequest> tag) {
   using T = CopyEnvironmentRequest;
-  return make_record(tag, {.name = "EnvironmentToCopy", .example = R"({"from": "staging", "dry_run": true})"},
+  return make_record(tag, {.name = "EnvironmentCopyRequest", .example = R"({"from": "staging", "dry_run": true})"},
                 flattened_member<&T::target>(), member<&T::source>("from", "The environment whose configs are copied"),
                 member<&T::preview_revision>("previewed", "The revision of a preview; 412 if a config has changed since"),
                 member<&T::dry_run>("dry_run", "Only show what would be copied").omit_empty());

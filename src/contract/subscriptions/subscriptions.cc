@@ -62,7 +62,7 @@ RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
                  .example = R"({"id": 4711, "time": "2026-01-02T03:04:05.678Z",
                    "action": "config.publish", "target": "prod/order-service/default/application.yaml",
                    "changes": 1, "state": "failed", "attempts": 412, "status": 503, "duration_ms": 12,
-                   "answer": "no healthy upstream"})"},
+                   "response": "no healthy upstream"})"},
                 member<&T::first_audit_id>("id", "The ID of the first audit record in the message"), ignored_member<&T::last_audit_id>(),
                 member<&T::time>("time"), member<&T::action>("action"), member<&T::target>("target"),
                 member<&T::change_count>("changes", "The number of changes in the message"),
@@ -70,7 +70,7 @@ RecordDescriptor describe(TypeTag<NotificationDelivery> tag) {
                 member<&T::attempt_count>("attempts"),
                 member<&T::status_code>("status", "The status of HTTP or SMTP; 0: no response"),
                 member<&T::duration>("duration_ms"),
-                member<&T::response>("answer", "The beginning of the response, or why there was none"));
+                member<&T::response>("response", "The beginning of the response, or why there was none"));
 }
 
 RecordDescriptor describe(TypeTag<SubscriptionResponse> tag) {
@@ -146,11 +146,11 @@ RecordDescriptor describe(TypeTag<PutSubscriptionResponse> tag) {
 RecordDescriptor describe(TypeTag<TestSubscriptionResponse> tag) {
   using T = TestSubscriptionResponse;
   return make_record(tag,
-                {.name = "TestedSubscription",
+                {.name = "SubscriptionTestResult",
                  .description = "The response of the receiver",
-                 .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "answer": "ok"})"},
+                 .example = R"({"accepted": true, "status": 200, "duration_ms": 180, "response": "ok"})"},
                 member<&T::accepted>("accepted"), member<&T::status>("status", "0: no response"),
-                member<&T::duration>("duration_ms"), member<&T::response>("answer"));
+                member<&T::duration>("duration_ms"), member<&T::response>("response"));
 }
 
 RecordDescriptor describe(TypeTag<ListDeliveriesRequest> tag) {

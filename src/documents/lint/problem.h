@@ -57,7 +57,7 @@ ErrorValue to_error_value(const Problem& problem);
 // "<message> (<remark>)"
 void add_remark(Problem& problem, const LocalizedMessage& remark);
 
-// {"severity","code","line","column","text","message","readings":[{"readers","reads"}],"write","fixable"}
+// {"severity","code","line","column","text","message","readings":[{"parsers","reads"}],"write","fixable"}
 boost::json::object to_json(const Problem& problem);
 
 }  // namespace cc::lint

@@ -81,7 +81,7 @@ boost::json::object to_json(const Problem& problem) {
   boost::json::array interpretations;
   for (const Interpretation& interpretation : problem.interpretations) {
     interpretations.push_back(
-        boost::json::object{{"readers", boost::json::value_from(interpretation.parser_names)}, {"reads", interpretation.value}});
+        boost::json::object{{"parsers", boost::json::value_from(interpretation.parser_names)}, {"reads", interpretation.value}});
   }
   return {{"severity", to_string(problem.severity)},
           {"code", problem.code},

@@ -36,7 +36,7 @@ class Archived(UnderLoad):
 
     def wait_behind(self, number=None):
         """Waits until this node reports that the archive is behind."""
-        wait_until(lambda: "trouble" in self.status(number), "the archive is known not to go on", 60)
+        wait_until(lambda: "error" in self.status(number), "the archive is known not to go on", 60)
 
     def wait_caught_up(self):
         """Waits until the archive has everything from before this call. The cluster may be under load."""

@@ -30,7 +30,7 @@ class Edged(UnderLoad):
 
     def wait_behind(self, number=None):
         """Waits until this node reports that the copy is behind."""
-        wait_until(lambda: "trouble" in self.status(number), "the copy is known not to go on", 60)
+        wait_until(lambda: "error" in self.status(number), "the copy is known not to go on", 60)
 
     def wait_caught_up(self):
         """Waits until the copy has everything from before this call. The cluster may be under load."""
@@ -58,7 +58,7 @@ class Edged(UnderLoad):
                 lambda: (
                     (told := self.status(number))["lag_revisions"] == 0
                     and told["revision"] == revision
-                    and "trouble" not in told
+                    and "error" not in told
                 ),
                 f"node {number} says that the copy has everything",
             )

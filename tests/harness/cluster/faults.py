@@ -272,7 +272,7 @@ class FullDisk(Fault):
         unaware = [
             node
             for node, number in zip(self.nodes, self.numbers)
-            if (told := self.group.ask(number)) is not None and "trouble" not in told
+            if (told := self.group.ask(number)) is not None and "error" not in told
         ]
         for node in unaware:  # a starting node frees its reserve of disk space
             fill(node.disk)

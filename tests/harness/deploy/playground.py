@@ -38,7 +38,7 @@ class Playground:
                 pass
         else:
             raise AssertionError(f"it ended:\n{self.said()}")
-        self.folder = self.told["folder"]
+        self.folder = self.told["directory"]
 
     def said(self):
         return self.errors.read_text()

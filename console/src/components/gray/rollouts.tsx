@@ -28,7 +28,7 @@ export function StepsNotice({ environments, apps }: { environments: readonly str
   });
 }
 
-type Published = Pick<Schemas["Published"], "address" | "at_once">;
+type Published = Pick<Schemas["PublishResult"], "address" | "rollout_skipped">;
 
 // Why configs were published at once, although steps are required; "" if there are none.
 export function useAtOnce() {
@@ -36,7 +36,7 @@ export function useAtOnce() {
   return (published: readonly Published[]) =>
     (["new", "no_instances", "same_content"] as const)
       .flatMap((why) => {
-        const names = published.filter(({ at_once }) => at_once === why).map(({ address }) => parseKey(address).name);
+        const names = published.filter(({ rollout_skipped }) => rollout_skipped === why).map(({ address }) => parseKey(address).name);
         const shown = names.length > 3 ? [...names.slice(0, 3), "…"] : names;
         return names.length > 0 ? [t(`at_once_${why}`, { names: shown.join(", ") })] : [];
       })

@@ -57,14 +57,14 @@ function Projection({ found }: { found: Schemas["Projection"] }) {
           ? t("complete", { revision: found.revision })
           : t("lags", { count: found.lag_revisions, seconds: Math.round(found.lag_seconds) })}
       </Text>
-      {found.trouble && (
+      {found.error && (
         <Text size="sm" c="failure" mt={4}>
-          {found.trouble}
+          {found.error}
         </Text>
       )}
       <ul className={classes.list}>
-        {found.endpoints.map(({ address, role, trouble }) => (
-          <li key={address} title={trouble}>
+        {found.endpoints.map(({ address, role, error }) => (
+          <li key={address} title={error}>
             <span className="mono">{address}</span>
             <Badge color={role ? "gray" : "failure"}>{t(role || "silent")}</Badge>
           </li>
@@ -77,7 +77,7 @@ function Projection({ found }: { found: Schemas["Projection"] }) {
 function Backups({ found, isAlone }: { found: Schemas["Backups"]; isAlone: boolean }) {
   const t = useTexts(texts);
   // Unlike an object store, a folder can be a different one on each node.
-  const isPartial = !isAlone && !found.where.includes("://");
+  const isPartial = !isAlone && !found.location.includes("://");
   const newest = found.items.find((one) => one.time);
   const hasFailed = found.failures > 0 && found.last_attempt !== undefined && found.last_attempt > (newest?.time ?? "");
   return (
@@ -90,7 +90,7 @@ function Backups({ found, isAlone }: { found: Schemas["Backups"]; isAlone: boole
       {found.items.length === 0 && <Text size="sm">{t(isPartial ? "backups_none_here" : "backups_none")}</Text>}
       <ul className={classes.list}>
         {found.items.slice(0, 5).map((one) => (
-          <li key={one.name} title={one.trouble ?? one.name}>
+          <li key={one.name} title={one.error ?? one.name}>
             <span>{one.time ? <Time at={one.time} /> : one.name}</span>
             <span>{formatSize(one.size)}</span>
             <Badge color={one.outcome === "verified" ? "teal" : one.outcome === "unreadable" ? "failure" : "gray"}>
@@ -114,7 +114,7 @@ function Backups({ found, isAlone }: { found: Schemas["Backups"]; isAlone: boole
         </>
       )}
       <Text size="xs" c="dimmed" mt={4} style={{ overflowWrap: "anywhere" }}>
-        {t("backups_where", { where: found.where })}
+        {t("backups_where", { where: found.location })}
       </Text>
     </>
   );

@@ -75,11 +75,11 @@ export function Encryption() {
                 </Badge>
               </li>
             ))}
-            {status.observers.map(({ node, environments, has_key_of_voters }) => (
+            {status.observers.map(({ node, environments, has_voter_key }) => (
               <li key={node}>
                 <span>{t("node", { id: node })}</span>
                 <span>
-                  {has_key_of_voters
+                  {has_voter_key
                     ? t("observer_opens_all")
                     : t("observer_opens", { names: environments.join(", ") || "–" })}
                 </span>

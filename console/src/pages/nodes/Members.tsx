@@ -51,7 +51,7 @@ function Actions({ status, member }: { status: NodeStatus; member: Member }) {
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
-            {!member.leads && member.membership === "voter" && !lags(member) && (
+            {!member.is_leader && member.membership === "voter" && !lags(member) && (
               <Menu.Item leftSection={<IconCrown size={15} />} onClick={() => lead.mutate()}>
                 {t("lead")}
               </Menu.Item>
@@ -102,7 +102,7 @@ export function Members({ status }: { status: NodeStatus }) {
     {
       id: "part",
       title: t("part"),
-      cell: ({ leads, membership }) => <Badge color={leads ? "blue" : "gray"}>{t(leads ? "leads" : membership)}</Badge>,
+      cell: ({ is_leader: leads, membership }) => <Badge color={leads ? "blue" : "gray"}>{t(leads ? "leads" : membership)}</Badge>,
     },
     { id: "state", title: t("state"), cell: (member) => <State member={member} isStale={isStale} /> },
   ];

@@ -46,7 +46,7 @@ function useSentence(status: NodeStatus) {
       color: "failure",
       icon: <IconAlertTriangle />,
       title: t("leaderless"),
-      text: status.trouble ?? t("leaderless_why"),
+      text: status.error ?? t("leaderless_why"),
     };
   }
   const named = (members: Member[]) => ({
@@ -54,7 +54,7 @@ function useSentence(status: NodeStatus) {
     count: members.length,
   });
   if (group.lagging.length > 0) {
-    const stopsChanges = group.lagging.some((member) => member.leads && member.stalled);
+    const stopsChanges = group.lagging.some((member) => member.is_leader && member.stalled);
     return {
       color: stopsChanges ? "failure" : "caution",
       icon: <IconAlertTriangle />,
@@ -98,7 +98,7 @@ export function Summary({ status, openHow }: { status: NodeStatus; openHow: () =
       <Group justify="space-between" align="end" gap="sm">
         <div>
           <Text size="sm">{text}</Text>
-          {status.trouble && status.leader_id !== 0 && <Text size="sm">{status.trouble}</Text>}
+          {status.error && status.leader_id !== 0 && <Text size="sm">{status.error}</Text>}
           <Checks isAlone={isAlone} />
         </div>
         {isAlone && (

@@ -34,18 +34,18 @@ const marks = {
 const shownApplications = 3;
 
 function Where({
-  change: { places, place_count, configs, config_count, action, revision, instances },
+  change: { scopes, scope_count, configs, config_count, action, revision, instances },
 }: {
   change: Change;
 }) {
   const t = useTexts(texts);
-  const shown = places.slice(0, shownApplications).map(parseKey);
+  const shown = scopes.slice(0, shownApplications).map(parseKey);
   const only = config_count === 1 && configs[0] && parseKey(configs[0].name);
   const isGray = action === "gray.start" || action === "gray.change";
   const isRunning = isGray && instances !== undefined; // an ended one has none, and is only in the history
   return (
     <>
-      {[...new Set(places.map((place) => parseKey(place).env))].map((env) => (
+      {[...new Set(scopes.map((place) => parseKey(place).env))].map((env) => (
         <EnvironmentBadge key={env} name={env} size="sm" />
       ))}
       {[...new Set(shown.map(({ app }) => app))].map((app) => (
@@ -53,7 +53,7 @@ function Where({
           <ApplicationName name={app} />
         </AnchorLink>
       ))}
-      {place_count > shown.length && <span>+{place_count - shown.length}</span>}
+      {scope_count > shown.length && <span>+{scope_count - shown.length}</span>}
       {only ? (
         <ConfigLink
           to={only}
@@ -128,7 +128,7 @@ function RollBackNow({ target, count, open }: { target: OfRevision; count: numbe
 export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfRevision) => void }) {
   const t = useTexts(texts);
   const may = useMay();
-  const { revision, author, action, configs, config_count, places, place_count, instances, failure } = change;
+  const { revision, author, action, configs, config_count, scopes, scope_count, instances, failure } = change;
   const why = [change.emergency, change.comment].filter((text) => text && text !== failure?.reason).join(" · ");
   const compared = configs.filter(({ difference }) => difference !== "other" || !change.gray);
   const isReplaced =
@@ -136,12 +136,12 @@ export function Row({ change, rollBack }: { change: Change; rollBack: (what: OfR
     configs.every((one) => one.changed_since) &&
     !instances?.have &&
     !instances?.incomplete;
-  const mayRollBack = places.every((key) => may("edit_draft", placeOfConfig(parseKey(key))));
+  const mayRollBack = scopes.every((key) => may("edit_draft", placeOfConfig(parseKey(key))));
   const isHarmful =
     failure !== undefined && !failure.changed_since && !["gray.abandon", "gray.change"].includes(action);
   // The row shows all that a rollback would change, and it would delete no config.
   const isPlain = configs.length === config_count && configs.every(({ difference }) => difference !== "right_only");
-  const target = { revision, place: place_count === 1 ? places[0] : undefined };
+  const target = { revision, scope: scope_count === 1 ? scopes[0] : undefined };
   return (
     <li className={classes.change} data-harmful={isHarmful || undefined} aria-label={t("revision", { revision })}>
       <div className={classes.who}>

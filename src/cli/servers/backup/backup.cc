@@ -178,7 +178,7 @@ Result<> run_backup_compare(Session& session, const BackupOptions& options) {
 }
 
 TextTable make_backup_table() {
-  return TextTable(translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "TROUBLE"}));
+  return TextTable(translate_headers({"FILE", "CREATED", "TIMELINE", "REVISION", "SIZE", "VERIFIED", "RESTORED", "ERROR"}));
 }
 
 Result<> list_remote_backups(Session& session) {
@@ -193,7 +193,7 @@ Result<> list_remote_backups(Session& session) {
                              {"size", entry.size_bytes},
                              {"verified", text(entry.verified_at)},
                              {"restored", text(entry.restore_tested_at)},
-                             {"trouble", entry.error}};
+                             {"error", entry.error}};
     if (entry.revision) {
       item["name"] = Path(entry.name).stem().string();
       item["time"] = text(entry.created_at);

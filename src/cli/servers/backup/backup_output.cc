@@ -27,7 +27,7 @@ boost::json::object backup_to_json(const backup::StoredBackup& stored) {
   out["size"] = stored.size_bytes;
   out["verified"] = stored.verified_at ? format_timestamp(*stored.verified_at) : "";
   out["restored"] = stored.restore_tested_at ? format_timestamp(*stored.restore_tested_at) : "";
-  out["trouble"] = stored.read_error;
+  out["error"] = stored.read_error;
   return out;
 }
 

@@ -59,7 +59,7 @@ std::string format_archive_note(const node::ArchiveInfo& current, const backup::
 
 HistoryOutput describe_restored_history(const node::HistoryRestoreResult& history) {
   HistoryOutput out{
-      .json = {{"where", history.location}, {"revision", history.revision}, {"set_aside", history.previous_history.name}},
+      .json = {{"location", history.location}, {"revision", history.revision}, {"set_aside", history.previous_history.name}},
       .text = tr("restored the history to the archive at {}, up to revision {}\n", history.location,
                          history.revision)};
   if (const auto& aside = history.previous_history; !aside.name.empty())
@@ -73,12 +73,12 @@ HistoryOutput describe_history(const node::Settings& settings, const node::Resto
   if (settings.database.host.empty()) {
     if (!manifest.archive) return {};
     const std::string location = format_archive_location(*manifest.archive);
-    return {.json = {{"where", location}, {"note", "database.host is not set"}},
+    return {.json = {{"location", location}, {"note", "database.host is not set"}},
             .text = tr("the history is in the archive at {}, but database.host is not set\n", location)};
   }
   const auto current = node::inspect_archive(settings, manifest.state_summary.position.cluster_id, kClock);
   const std::string note = format_archive_note(current, manifest);
-  return {.json = {{"where", current.location}, {"revision", current.revision}, {"note", note}},
+  return {.json = {{"location", current.location}, {"revision", current.revision}, {"note", note}},
           .text = note.empty()
                       ? tr("the history is in the archive at {}, up to revision {}\n", current.location, current.revision)
                       : tr("the history is in the archive at {}; {}\n", current.location, note)};

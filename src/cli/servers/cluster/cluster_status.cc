@@ -89,9 +89,9 @@ std::string format_node_status(const contract::NodeStatus& node) {
   if (cluster.stale) {
     out += tr("stale     no contact with a leader, or behind it: this node's data may be out of date\n");
   }
-  if (!cluster.error.empty()) out += tr("trouble   {}\n", cluster.error);
+  if (!cluster.error.empty()) out += tr("error     {}\n", cluster.error);
   for (const contract::MemberInfo& member : cluster.members) {
-    if (is_degraded(member)) out += tr("trouble   {}\n", describe_sync_problem(member));
+    if (is_degraded(member)) out += tr("error     {}\n", describe_sync_problem(member));
     out += format_clock_skew(member);
   }
   if (node.counts) out += format_node_counts(*node.counts);

@@ -163,7 +163,7 @@ Result<> restore_deployment(Session& session, const DeploymentOptions& options) 
     if (!changes) {
       return fail(Error(changes.error())
                       .with_advice(tr(
-                          "\nto restore it anyway, add --of-another: watching clients receive all configs again")));
+                          "\nto restore it anyway, add --allow-foreign: watching clients receive all configs again")));
     }
     fmt::print(stderr, "{}\n{}", escape_if_tty(*changes), revocations_preserved_notice());
     lost = tr("the changes listed above are lost");
@@ -223,13 +223,13 @@ void add_deployment_commands(CLI::App& parent, Session& session) {
       ->check(CLI::ExistingFile)
       ->type_name("FILE");
   command->add_flag(
-      "--of-another", options->from_other_installation,
+      "--allow-foreign", options->from_other_installation,
       "The backup is from another installation, or from this one before it was recreated: all configs are sent again");
   command->add_flag("--no-undo", options->no_undo, "Do not undo the steps after a failure");
   add_topology_option(*command, options->file);
   add_yes_flag(*command, session);
   command->footer(format_examples({"config-center deploy restore 20261128T031500Z-r1042.ccbackup",
-                            "config-center deploy restore old.ccbackup --of-another -t new.yaml"}));
+                            "config-center deploy restore old.ccbackup --allow-foreign -t new.yaml"}));
   set_handler(*command, session, [&session, options] { return restore_deployment(session, *options); });
 
   command = add_command(parent, "unlock", "Remove a stale lock left by an interrupted operation");

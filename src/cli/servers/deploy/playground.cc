@@ -51,7 +51,7 @@ boost::json::object endpoints_to_json(const pg::PlaygroundSpec& site, const pg::
   boost::json::object out{
       {"nodes", component_urls(site, "node", site.layout.node_count)},
       {"administrator", {{"name", "admin"}, {"password_file", secret("admin")}}},
-      {"folder", directory.path().string()},
+      {"directory", directory.path().string()},
       {"logs", directory.log_dir().string()},
   };
   if (!site.layout.full_stack) return out;
@@ -74,7 +74,7 @@ boost::json::object endpoints_to_json(const pg::PlaygroundSpec& site, const pg::
   boost::json::array missing;
   for (const pg::Program& item : site.programs.missing_programs(true))
     missing.push_back({{"program", item.name}, {"package", item.package}});
-  out["left_out"] = std::move(missing);
+  out["skipped"] = std::move(missing);
   return out;
 }
 
@@ -112,13 +112,13 @@ std::string format_endpoints(const boost::json::object& endpoints) {
     line("Prometheus", endpoints.at("prometheus").as_string());
     line("Alertmanager", endpoints.at("alertmanager").as_string());
     if (endpoints.contains("grafana")) line("Grafana", endpoints.at("grafana").at("url").as_string());
-    for (const boost::json::value& item : endpoints.at("left_out").as_array())
+    for (const boost::json::value& item : endpoints.at("skipped").as_array())
       line(tr("left out"), tr("{}, package {}", item.at("program").as_string().c_str(),
                                               item.at("package").as_string().c_str()));
   }
   line(tr("administrator"),
        tr("admin, password in {}", endpoints.at("administrator").at("password_file").as_string().c_str()));
-  line(tr("folder"), endpoints.at("folder").as_string());
+  line(tr("folder"), endpoints.at("directory").as_string());
   line(tr("logs"), endpoints.at("logs").as_string());
   return text;
 }
@@ -215,11 +215,11 @@ void add_playground_command(CLI::App& parent, Session& session) {
   command->add_option("--port-base", options->port_base, "First port; default: free ports")
       ->check(in_range(1024, 65000))
       ->type_name("PORT");
-  command->add_option("--folder", options->directory, "Folder to keep data in between runs")->type_name("DIR");
+  command->add_option("--dir", options->directory, "Folder to keep data in between runs")->type_name("DIR");
   command->footer(
       format_examples({"config-center deploy playground                            three nodes on free ports",
                 "config-center deploy playground --full --port-base 20000   a complete installation",
-                "config-center deploy playground --full --folder ./play     keeps its data between runs",
+                "config-center deploy playground --full --dir ./play        keeps its data between runs",
                 "config-center deploy playground --nodes 1 -o json          prints its addresses for scripts"}));
   set_handler(*command, session, [&session, options] { return run_playground(session, *options); });
 }

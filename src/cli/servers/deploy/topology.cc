@@ -146,7 +146,7 @@ Result<> render_topology(Session& session, const TopologyOptions& options) {
       table.add_row({host.name, file.path, mode, file.owner});
     }
   }
-  return session.print({{"folder", options.directory}, {"files", output}}, [&] {
+  return session.print({{"directory", options.directory}, {"files", output}}, [&] {
     return table.render() + "\n" +
            tr_plural(output.size(), "wrote {} file under {}\n", "wrote {} files under {}\n", output.size(),
                              options.directory);

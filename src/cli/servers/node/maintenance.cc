@@ -26,7 +26,7 @@ Result<> run_node_maintenance(Session& session, const NodeOptions& options) {
   if (session.dry_run && will_reclaim) text += tr("  unused space will be reclaimed\n");
   for (const node::ObsoleteFile& leftover : result.removed_files) {
     removed.push_back(
-        {{"path", leftover.path.string()}, {"bytes", leftover.size_bytes}, {"why", format_message(leftover.reason, ErrorLanguage::english)}});
+        {{"path", leftover.path.string()}, {"bytes", leftover.size_bytes}, {"reason", format_message(leftover.reason, ErrorLanguage::english)}});
     const std::string path = leftover.path.string(), size = format_size(leftover.size_bytes), reason = localize_phrase(leftover.reason);
     text += session.dry_run ? tr("would remove {} ({}, {})\n", path, size, reason)
                             : tr("removed {} ({}, {})\n", path, size, reason);

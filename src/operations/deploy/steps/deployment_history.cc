@@ -62,7 +62,7 @@ ErrorValue decode_phrase(const json::object& step, const std::string& name) {
   const std::string english = string_or_empty(step, name);
   const auto* phrase = step.if_contains(name + "_phrase");
   if (phrase == nullptr) return english;
-  const ErrorValue restored = error_from_problem_json(json::object{{"message", english}, {"sentence", *phrase}});
+  const ErrorValue restored = error_from_problem_json(json::object{{"message", english}, {"localized_message", *phrase}});
   return to_english(restored) == english ? restored : ErrorValue(english);
 }
 

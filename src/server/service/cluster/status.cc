@@ -183,8 +183,8 @@ NodeHealth check_health(const ServiceContext& services) {
         : raft_status.removed ? "this node was removed from the cluster and receives no more changes: stop it"
                       : "this node does not have the latest changes of the cluster" + cause + ": use another one");
   // The health check is public: details require a login.
-  const std::string reason = raft_status.quorum_loss_error    ? "most voters have lost their data (see \"trouble\" of GET /v1/cluster)"
-                          : !raft_status.error.empty() ? "the log cannot be written (reason: \"trouble\" of GET /v1/cluster)"
+  const std::string reason = raft_status.quorum_loss_error    ? "most voters have lost their data (see \"error\" of GET /v1/cluster)"
+                          : !raft_status.error.empty() ? "the log cannot be written (reason: \"error\" of GET /v1/cluster)"
                           : raft_status.stalled        ? slowness
                           : raft_status.catching_up || raft_status.left_behind ? "this node does not have the latest changes"
                           : is_leader_stalled(raft_status)             ? "the leader is stalled"
@@ -209,7 +209,7 @@ NodeHealth check_health(const ServiceContext& services) {
   }
   if (services.edge_copy != nullptr) {
     add_check("edge", services.edge_copy->status().error.empty(), "the edge copy in Redis is being updated",
-          "the edge copy in Redis is not being updated (reason: \"trouble\" of GET /v1/edge); its readers get outdated "
+          "the edge copy in Redis is not being updated (reason: \"error\" of GET /v1/edge); its readers get outdated "
           "configs, other clients are not affected");
   }
   return out;

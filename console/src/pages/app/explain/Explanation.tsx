@@ -102,7 +102,7 @@ export function Explanation({ found, reveal }: { found: Schemas["Explanation"]; 
           )}
         </Group>
         <dl className={classes.facts}>
-          {!source && found.left_out && <Fact name={t("left_out")}>{found.left_out.join(", ")}</Fact>}
+          {!source && found.skipped && <Fact name={t("left_out")}>{found.skipped.join(", ")}</Fact>}
           {source && (
             <Fact name={t("from")}>
               <Place source={source} />

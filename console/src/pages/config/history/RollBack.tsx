@@ -48,7 +48,7 @@ export function RollBack({ configKey, live, target, close }: Props) {
   const [error, setError] = useState<unknown>();
   const [keep, setKeep] = useState(false);
   const query = previewQuery({
-    place: formatKey(configKey),
+    scope: formatKey(configKey),
     release: target.release,
     keep_passwords: keep || undefined,
   });

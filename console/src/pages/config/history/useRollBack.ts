@@ -32,13 +32,13 @@ export function useRollBack(key: ConfigKey) {
   return {
     askAgain,
     propose: async (version: number, title: string, live: Release, keep = false) => {
-      const target = { place: formatKey(key), release: version, keep_passwords: keep || undefined };
+      const target = { scope: formatKey(key), release: version, keep_passwords: keep || undefined };
       const { number } = await proposeRollback(target, live, title);
       await navigate({ to: "/changes/$number", params: { number: String(number) } });
     },
     rollBack: async (version: number, comment: string, live: Release, emergency?: string, keep = false) => {
       if (keep) {
-        const target = { place: formatKey(key), release: version, keep_passwords: true };
+        const target = { scope: formatKey(key), release: version, keep_passwords: true };
         await rollBackTarget(target, live, comment, emergency);
         await askAgain();
         return notifyDone(t("kept_passwords", { version }));

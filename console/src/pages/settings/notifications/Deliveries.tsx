@@ -61,7 +61,7 @@ export function Deliveries({ name }: { name: string }) {
                     </Badge>
                   </Table.Td>
                   <Table.Td className="mono">
-                    {one.status > 0 && one.status} {one.answer.slice(0, 120)}
+                    {one.status > 0 && one.status} {one.response.slice(0, 120)}
                   </Table.Td>
                   <Table.Td>
                     <Button

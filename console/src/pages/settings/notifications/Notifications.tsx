@@ -33,7 +33,7 @@ function Actions({ subscription: { name, form }, edit }: { subscription: Subscri
   const show = () => client.invalidateQueries({ queryKey: ["subscriptions"] });
   const test = useMutation({
     mutationFn: () => testSubscription(name),
-    onSuccess: ({ accepted, status, answer }) => {
+    onSuccess: ({ accepted, status, response: answer }) => {
       if (!accepted) notifyFailed(t("refused", { name, answer: `${status || ""} ${answer}`.trim() }));
       else if (form === "email" && answer) notifyWarning(t("partly_accepted", { name, answer }));
       else notifyDone(t("accepted", { name }));

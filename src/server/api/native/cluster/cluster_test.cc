@@ -35,7 +35,7 @@ TEST_F(Cluster, ReturnsMembersLeaderAndProgress) {
   EXPECT_FALSE(status.at("stale").as_bool());
   const auto& members = status.at("members").as_array();
   ASSERT_THAT(members, SizeIs(3));
-  EXPECT_TRUE(members[0].at("leads").as_bool());
+  EXPECT_TRUE(members[0].at("is_leader").as_bool());
   EXPECT_TRUE(members[0].at("reachable").as_bool()) << "it is the one that answers";
   EXPECT_EQ(members[0].at("behind").to_number<int>(), 0);
   EXPECT_TRUE(members[1].at("reachable").as_bool());

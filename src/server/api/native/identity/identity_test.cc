@@ -298,7 +298,7 @@ TEST_F(IdentityApi, ReturnsTheStatusOfTheNode) {
   EXPECT_EQ(status.at("cluster_id").as_string(), "the cluster");
   EXPECT_EQ(status.at("role").as_string(), "leader");
   EXPECT_EQ(status.at("counts").at("users").to_number<int>(), 2);
-  EXPECT_FALSE(status.contains("trouble"));
+  EXPECT_FALSE(status.contains("error"));
   EXPECT_EQ(api.get("/v1/cluster", {}, "").status, 401u);
 
   EXPECT_EQ(api.get("/livez", {}, "").body(), "ok\n");
