@@ -114,7 +114,7 @@ std::string build_diagnostic_script(const Installation& installation, const depl
     if (service.host == host.name) units += service.unit + " ";
   std::string script = deploy::make_host_script(
       "diagnose", "diagnose_host",
-      {{"program_folder", std::string(deploy::kInstallDir)}, {"files", files}, {"units", units}});
+      {{"program_dir", std::string(deploy::kInstallDir)}, {"files", files}, {"units", units}});
   if (deploy::is_host_listed(host.name, deploy::all_node_hosts(installation.topology)))
     script +=
         deploy::make_host_script("diagnose", "diagnose_node",

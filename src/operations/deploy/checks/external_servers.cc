@@ -63,7 +63,7 @@ std::string connection_script(const ExternalServer& server) {
   std::string lines;
   for (const HostAndPort& address : server.addresses)
     lines += fmt::format("{}{} {}", lines.empty() ? "" : "\n", address.host, address.port);
-  return make_host_script("external", "reach", {{"addresses", lines}});
+  return make_host_script("external", "check_reachable", {{"addresses", lines}});
 }
 
 // The variable `files` of log_in.
@@ -166,17 +166,17 @@ Stage make_external_servers_stage(const Topology& topology, const LocalFileConte
                              .undo_script = ""});
     };
     for (const auto& [setting, file] : filter_absolute_path_settings(configured_node_settings(host_view.app, host))) {
-      add(errors::StepFile{.path = file}, "node_file_is_current", "use_node_file",
+      add(errors::StepFile{.path = file}, "check_node_file_current", "adopt_node_file",
           {{"file", file},
-           {"note", fmt::format("{}/external/{}", kDeployStateDir, setting)},
-           {"started", fmt::format("{}/started/{}", kDeployStateDir, kNodeUnit)}});
+           {"checksum_file", fmt::format("{}/external/{}", kDeployStateDir, setting)},
+           {"start_record", fmt::format("{}/started/{}", kDeployStateDir, kNodeUnit)}});
     }
     for (const ExternalServer& server : list_external_servers(host_view, host)) {
       const std::string files = login_files(server, local_files);
-      add(login_step_name(server), "login_is_tested", "test_login",
+      add(login_step_name(server), "check_login_tested", "test_login",
           {{"program", program},
            {"files", files},
-           {"note", fmt::format("{}/external/{}", kDeployStateDir, server.name)},
+           {"checksum_file", fmt::format("{}/external/{}", kDeployStateDir, server.name)},
            {"checksum", sha256_hex(files)}});
     }
   }

@@ -240,7 +240,7 @@ std::string make_repair_script(const Topology& topology, const Host& host, const
   }
   if (!settings.empty()) script += make_host_script("repair", "set_kernel_settings", {{"settings", settings}});
   if (facts.clock_offset && std::chrono::abs(*facts.clock_offset) >= kClockSkewWarnThreshold)
-    script += make_host_script("repair", "synchronise_clock");
+    script += make_host_script("repair", "enable_time_sync");
   return script;
 }
 

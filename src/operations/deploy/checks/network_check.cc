@@ -27,14 +27,14 @@ constexpr auto kNetworkTimeout = 2min;
 
 std::string listen_script(const std::vector<Port>& ports, const std::string& pid_file) {
   return make_host_script("network", "listen_on_ports",
-                     {{"ports", fmt::to_string(fmt::join(ports, " "))}, {"process_file", pid_file}});
+                     {{"ports", fmt::to_string(fmt::join(ports, " "))}, {"pid_file", pid_file}});
 }
 
 std::string port_probe_script(const Topology& topology, const std::vector<RequiredConnection>& connections) {
   std::string targets;
   for (const RequiredConnection& connection : connections)
     targets += fmt::format("{} {} {}\n", connection.target_host, topology.host(connection.target_host).address, connection.port);
-  return make_host_script("network", "reach_ports", {{"targets", targets}});
+  return make_host_script("network", "probe_ports", {{"targets", targets}});
 }
 
 std::string bandwidth_script(const Host& to, Port port) {
@@ -111,7 +111,7 @@ class NetworkProber {
         parallel_for_each(pairs, pairs.size(), [this](const auto& pair) { measure_bandwidth(pair.first, pair.second); });
     }
     parallel_for_each(host_names_, host_names_.size(), [this](const std::string& name) {
-      run_on_host(name, make_host_script("network", "stop_listening", {{"process_file", pid_file_path(name)}}));
+      run_on_host(name, make_host_script("network", "stop_listening", {{"pid_file", pid_file_path(name)}}));
     });
     const MutexLock lock(mutex_);
     return std::move(network_);

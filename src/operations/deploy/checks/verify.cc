@@ -35,7 +35,7 @@ constexpr auto kProbeTimeout = 3min;  // for one component
 HostProbe service_probe(const SystemdService& service) {
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
-          .script = make_host_script("verify", "verify_service", {{"unit", service.unit}, {"ready", service.readiness_script}}),
+          .script = make_host_script("verify", "verify_service", {{"unit", service.unit}, {"readiness_check", service.readiness_script}}),
           .component = service.component};
 }
 
@@ -120,7 +120,7 @@ HostProbe scrape_targets_probe(const Topology& topology, const Secrets& secrets)
                                 {{"address", address},
                                  {"port", std::to_string(prometheus.port)},
                                  {"endpoint", format_host_and_port(address, prometheus.port)},
-                                 {"left_out", fmt::to_string(fmt::join(skipped_sites, "|"))},
+                                 {"excluded_sites", fmt::to_string(fmt::join(skipped_sites, "|"))},
                                  {"login", topology.security.tls.enabled ? login : ""}})};
 }
 

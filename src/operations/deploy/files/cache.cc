@@ -100,13 +100,13 @@ Step cache_tls_step(const Topology& topology, const DeploymentRun& run, const st
               std::string_view file, std::string_view lines) {
   const bool tls = uses_tls(topology, *topology.cache);
   const ShellVariables variables{{"unit", std::string(unit)},   {"file", std::string(file)},  {"tls", to_yes_no(tls)},
-                                 {"lines", std::string(lines)}, {"kept", std::string(kDeployStateDir)}, {"run", run.state_dir()}};
+                                 {"lines", std::string(lines)}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", run.state_dir()}};
   return {.host = host,
           .name = tls ? LocalizedMessage(errors::StepWithTls{.file = file}) : LocalizedMessage(errors::StepWithoutTls{.file = file}),
           .check_script = make_host_script("cache", "check_cache_tls", variables),
           .apply_script = make_host_script("cache", "change_cache_tls", variables),
           .undo_script = make_host_script("cache", "restore_cache_tls", variables),
-          .post_undo_script = make_host_script("cache", "start_cache_as_before", variables)};
+          .post_undo_script = make_host_script("cache", "start_cache_after_undo", variables)};
 }
 
 }  // namespace
@@ -144,8 +144,8 @@ ShellVariables cache_role_shell_variables(const Topology& topology, const Secret
     return addresses;
   };
   return redis_shell_variables(topology, secrets, cache.port) +
-         ShellVariables{{"kept", std::string(kDeployStateDir)},
-                        {"own_address", host.address},
+         ShellVariables{{"state_dir", std::string(kDeployStateDir)},
+                        {"local_address", host.address},
                         {"servers", join_addresses(server_hosts(cache))},
                         {"sentinels", join_addresses(cache.sentinels)},
                         {"sentinel_port", std::to_string(cache.sentinel_port)},
@@ -160,8 +160,8 @@ Stage make_cache_initial_roles_stage(const Topology& topology, const Secrets& se
                                      ShellVariables{{"unit", std::string(unit)}, {"file", std::string(file)}};
     stage.steps.push_back({.host = host,
                            .name = errors::StepCurrentPrimary{.file = file},
-                           .check_script = make_host_script("cache_roles", "check_first_role", variables),
-                           .apply_script = make_host_script("cache_roles", "set_first_role", variables),
+                           .check_script = make_host_script("cache_roles", "check_initial_role", variables),
+                           .apply_script = make_host_script("cache_roles", "set_initial_role", variables),
                            .undo_script = ""});
   };
   for (const std::string& host : server_hosts(*topology.cache))
@@ -196,7 +196,7 @@ Stage make_cache_limits_stage(const Topology& topology, const Secrets& secrets, 
                                                   {"file", std::string(kRedisConfigPath)},
                                                   {"limit", std::to_string(parse_redis_size(cache.max_memory))},
                                                   {"replicas", writes_require_replica(cache.replicas.size()) ? "1" : "0"},
-                                                  {"run", run.state_dir()}};
+                                                  {"run_dir", run.state_dir()}};
   for (const std::string& host : server_hosts(cache)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepCacheMemory{},

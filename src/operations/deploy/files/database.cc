@@ -176,11 +176,11 @@ std::vector<std::string> server_hosts(const DatabaseSpec& database) {
 }
 
 ShellVariables database_shell_variables(const DatabaseSpec& database) {
-  return {{"kept", std::string(kDeployStateDir)},
+  return {{"state_dir", std::string(kDeployStateDir)},
           {"database_port", fmt::to_string(database.port)},
           {"database_unit", std::string(kDatabaseUnit)},
           {"database_data", std::string(kDatabaseDataDir)},
-          {"database_programs", "/usr/lib/postgresql/VERSION/bin"},
+          {"database_bin_dir", "/usr/lib/postgresql/VERSION/bin"},
           {"database_settings", "/etc/postgresql/VERSION/main/postgresql.conf"}};
 }
 

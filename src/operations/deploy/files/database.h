@@ -47,7 +47,7 @@ std::string rewind_conninfo(const Topology& topology, const Host& replica);
 std::string database_conninfo(const Topology& topology, const Host& client_host);
 std::string database_hba_line(const DatabaseSpec& database, const Host& client_host);
 
-// The variables that scripts/postgresql.sh needs, and $kept.
+// The variables that scripts/postgresql.sh needs, and $state_dir.
 ShellVariables database_shell_variables(const DatabaseSpec& database);
 
 // Creates the roles, the database, and a replication slot for each replica, on the running primary.

@@ -123,7 +123,7 @@ Result<HostFacts> gather_host_facts(HostConnection& connection, const Topology& 
   std::string others;
   for (const Host& other : topology.hosts)
     if (other.name != host.name) others += " " + other.address;
-  const ShellVariables variables{{"kept", std::string(kDeployStateDir)}, {"data", topology.app.data_dir}, {"others", others}};
+  const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)}, {"data_dir", topology.app.data_dir}, {"peer_addresses", others}};
   TRY(HostFacts facts, run_facts_script(connection, "describe_host", packages, variables, deadline));
   const Timestamp before = clock.wall_time();
   TRY(const ProcessResult result, connection.run("date +%s%3N\n", deadline));

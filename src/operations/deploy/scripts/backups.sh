@@ -1,18 +1,18 @@
 #!/bin/bash
-# Backups of a node's data in $folder on its host, and the restore from one of them. $file is the backup.
+# Backups of a node's data in $directory on its host, and the restore from one of them. $file is the backup.
 source common.sh
 source node.sh
 
-make_backup_folder() {
-  : "${folder?}" "${node_user?}"
-  install -d -m 0700 -o "$node_user" -g "$node_user" "$folder"
+create_backup_directory() {
+  : "${directory?}" "${node_user?}"
+  install -d -m 0700 -o "$node_user" -g "$node_user" "$directory"
 }
 
-# take_upload FILE: all users may write to the folder of $uploaded, so the node uses a copy that only it can read.
-take_upload() {
-  : "${uploaded?}"
-  install -m 0600 -o "$node_user" -g "$node_user" "$uploaded" "$1"
-  rm -f "$uploaded"
+# install_upload FILE: all users may write to the directory of $upload_file, so the node uses a copy that only it can read.
+install_upload() {
+  : "${upload_file?}"
+  install -m 0600 -o "$node_user" -g "$node_user" "$upload_file" "$1"
+  rm -f "$upload_file"
 }
 
 # verify_backup [OPTION]: prints the description as JSON. Deletes a backup that is not valid.
@@ -23,12 +23,12 @@ verify_backup() {
   return 1
 }
 
-# Keeps the two newest, and those of the runs in $needed, separated by blanks.
+# Keeps the two newest, and those of the runs in $retained_runs, separated by spaces.
 delete_old_backups() {
-  : "${folder?}" "${needed?}"
+  : "${directory?}" "${retained_runs?}"
   local name
-  find "$folder" -maxdepth 1 -name '*.ccbackup' -printf '%T@ %f\n' | sort -rn | tail -n +3 | while read -r _ name; do
-    [[ " $needed " == *" ${name%.ccbackup} "* ]] || rm -f "$folder/$name"
+  find "$directory" -maxdepth 1 -name '*.ccbackup' -printf '%T@ %f\n' | sort -rn | tail -n +3 | while read -r _ name; do
+    [[ " $retained_runs " == *" ${name%.ccbackup} "* ]] || rm -f "$directory/$name"
   done
 }
 
@@ -43,7 +43,7 @@ back_up_before_run() {
   : "${binary?}" "${file?}"
   # Only the state, because an upgrade does not change the archive.
   export CONFIG_CENTER_BACKUP_ARCHIVE=referenced
-  make_backup_folder
+  create_backup_directory
   delete_old_backups
   trap 'rm -f "$file.new"' EXIT
   rm -f "$file.new"
@@ -52,11 +52,11 @@ back_up_before_run() {
   mv "$file.new" "$file"
 }
 
-# $version: that of the release to deploy. The link $current ends with VERSION-CHECKSUM.
+# $version: that of the release to deploy. The link $current_link ends with VERSION-CHECKSUM.
 check_downgrade() {
-  : "${current?}" "${version?}"
+  : "${current_link?}" "${version?}"
   local running
-  running=$(readlink "$current") || return 0
+  running=$(readlink "$current_link") || return 0
   running=${running##*/}
   if dpkg --compare-versions "$version" lt "${running%-*}"; then check_marker; fi
 }
@@ -73,7 +73,7 @@ try_downgrade() {
 
 create_backup() {
   : "${binary?}" "${file?}"
-  make_backup_folder
+  create_backup_directory
   as_node "$binary" backup create "$file" >/dev/null
   verify_backup
 }
@@ -95,8 +95,8 @@ check_received() {
 
 receive_backup() {
   : "${file?}"
-  make_backup_folder
-  take_upload "$file"
+  create_backup_directory
+  install_upload "$file"
 }
 
 receive_and_verify_backup() {
@@ -116,8 +116,8 @@ check_changes_recorded() {
 
 # Uses the current release, because the release that wrote the state must also read it.
 record_changes() {
-  : "${binary?}" "${file?}" "${changes?}" "${run?}"
-  install -d -m 0700 "$run"
+  : "${binary?}" "${file?}" "${changes?}" "${run_dir?}"
+  install -d -m 0700 "$run_dir"
   as_node "$binary" backup compare "$file" -o json >"$changes.new"
   mv "$changes.new" "$changes"
 }
@@ -127,41 +127,41 @@ delete_recorded_changes() {
   rm -f "$changes"
 }
 
-# $run/aside names the folder to which the restore has moved the previous data.
+# $run_dir/aside names the directory to which the restore has moved the previous data.
 check_restored() {
-  : "${run?}"
-  [[ -s "$run/aside" ]] || pending will_be_restored
+  : "${run_dir?}"
+  [[ -s "$run_dir/aside" ]] || pending will_be_restored
 }
 
-# $since: the place for the uploaded changes since the backup; empty for a backup of another installation.
+# $since_file: the place for the uploaded changes since the backup; empty for a backup of another installation.
 restore_data() {
-  : "${target_binary?}" "${file?}" "${since?}" "${members?}" "${run?}"
+  : "${target_binary?}" "${file?}" "${since_file?}" "${members?}" "${run_dir?}"
   local output
-  install -d -m 0700 "$run"
-  [[ -z "$since" ]] || take_upload "$since"
-  output=$(as_node "$target_binary" backup restore "$file" ${since:+--since "$since"} --peers "$members" --replace --yes -o json)
-  printf %s "$output" | sed -n 's/.*"aside": *"\([^"]*\)".*/\1/p' >"$run/aside"
-  [[ -s "$run/aside" ]] || die previous_data_not_named output="$output"
-  rm -f "$file" ${since:+"$since"}
+  install -d -m 0700 "$run_dir"
+  [[ -z "$since_file" ]] || install_upload "$since_file"
+  output=$(as_node "$target_binary" backup restore "$file" ${since_file:+--since "$since_file"} --peers "$members" --replace --yes -o json)
+  printf %s "$output" | sed -n 's/.*"aside": *"\([^"]*\)".*/\1/p' >"$run_dir/aside"
+  [[ -s "$run_dir/aside" ]] || die previous_data_not_named output="$output"
+  rm -f "$file" ${since_file:+"$since_file"}
 }
 
 # The node's user can write the names that are used here, so the data is moved with its permissions, not with root's.
 undo_restore() {
-  : "${node_user?}" "${node_unit?}" "${data:?}" "${run?}"
-  local aside each
-  aside=$(cat "$run/aside" 2>/dev/null) || true
+  : "${node_user?}" "${node_unit?}" "${data_dir:?}" "${run_dir?}"
+  local old_data_dir entry
+  old_data_dir=$(cat "$run_dir/aside" 2>/dev/null) || true
   # The restore was decided, but has not moved all data yet: see server/node/backup/restore.cc.
-  if [[ -e "$data/restoring/ready" ]]; then aside=$data/$(cat "$data/restoring/ready"); fi
+  if [[ -e "$data_dir/restoring/ready" ]]; then old_data_dir=$data_dir/$(cat "$data_dir/restoring/ready"); fi
   systemctl stop "$node_unit"
-  rm -rf "$data/restoring"
-  if [[ -n "$aside" && -d "$aside" ]]; then
-    if [[ -e "$aside/state.db" ]]; then rm -f "$data/state.db-wal" "$data/state.db-shm"; fi
-    for each in "$aside"/*; do
-      [[ -e "$each" ]] || continue
-      runuser -u "$node_user" -- rm -rf "${data:?}/${each##*/}"
-      runuser -u "$node_user" -- mv "$each" "$data/"
+  rm -rf "$data_dir/restoring"
+  if [[ -n "$old_data_dir" && -d "$old_data_dir" ]]; then
+    if [[ -e "$old_data_dir/state.db" ]]; then rm -f "$data_dir/state.db-wal" "$data_dir/state.db-shm"; fi
+    for entry in "$old_data_dir"/*; do
+      [[ -e "$entry" ]] || continue
+      runuser -u "$node_user" -- rm -rf "${data_dir:?}/${entry##*/}"
+      runuser -u "$node_user" -- mv "$entry" "$data_dir/"
     done
-    runuser -u "$node_user" -- rmdir "$aside"
+    runuser -u "$node_user" -- rmdir "$old_data_dir"
   fi
-  rm -f "$run/aside"
+  rm -f "$run_dir/aside"
 }

@@ -7,35 +7,35 @@ source services.sh
 check_cache_tls() {
   : "${file?}" "${tls?}"
   [[ -f "$file" ]] || return 0
-  local now=no
-  if grep -q '^tls-port' "$file"; then now=yes; fi
-  [[ "$now" == "$tls" ]] || pending will_be_changed_over
+  local actual=no
+  if grep -q '^tls-port' "$file"; then actual=yes; fi
+  [[ "$actual" == "$tls" ]] || pending will_be_changed_over
 }
 
 # $lines: the new settings of ports and certificates.
 change_cache_tls() {
-  : "${unit?}" "${file?}" "${lines?}" "${run?}"
-  install -d -m 0700 "$run"
+  : "${unit?}" "${file?}" "${lines?}" "${run_dir?}"
+  install -d -m 0700 "$run_dir"
   systemctl stop "$unit"
-  cp -p "$file" "$run/before-tls-$unit"
+  cp -p "$file" "$run_dir/before-tls-$unit"
   sed -i -e '/^port /d' -e '/^tls-/d' "$file"
   printf '%s\n' "${lines%$'\n'}" >>"$file"
 }
 
 restore_cache_tls() {
-  : "${unit?}" "${file?}" "${run?}"
-  [[ -e "$run/before-tls-$unit" ]] || return 0
+  : "${unit?}" "${file?}" "${run_dir?}"
+  [[ -e "$run_dir/before-tls-$unit" ]] || return 0
   systemctl stop "$unit"
-  cp -p "$run/before-tls-$unit" "$file"
+  cp -p "$run_dir/before-tls-$unit" "$file"
 }
 
-start_cache_as_before() {
-  : "${unit?}" "${run?}"
-  [[ -e "$run/before-tls-$unit" ]] || return 0
-  start_as_before
+start_cache_after_undo() {
+  : "${unit?}" "${run_dir?}"
+  [[ -e "$run_dir/before-tls-$unit" ]] || return 0
+  start_after_undo
 }
 
-skip_if_not_reachable() {
+skip_if_unreachable() {
   : "${file?}" "${redis_ca?}"
   skip_if_inactive
   # Before a change to TLS, the server has only a port without it, and redis-cli would wait for ever.
@@ -53,24 +53,24 @@ set_memory_limit() {
 
 check_memory_limit() {
   : "${limit?}"
-  skip_if_not_reachable
-  local now
-  now=$(memory_limit)
+  skip_if_unreachable
+  local actual
+  actual=$(memory_limit)
   # 0: no limit. No number: the server does not answer, which its own step reports.
-  if [[ "$now" =~ ^[1-9][0-9]*$ ]] && ((now < limit)); then pending will_be_raised; fi
+  if [[ "$actual" =~ ^[1-9][0-9]*$ ]] && ((actual < limit)); then pending will_be_raised; fi
 }
 
 raise_memory_limit() {
-  : "${limit?}" "${run?}"
-  install -d -m 0700 "$run"
-  memory_limit >"$run/cache-memory"
+  : "${limit?}" "${run_dir?}"
+  install -d -m 0700 "$run_dir"
+  memory_limit >"$run_dir/cache-memory"
   set_memory_limit "$limit" || die cache_limit_refused
 }
 
 restore_memory_limit() {
-  : "${run?}"
-  [[ -s "$run/cache-memory" ]] || return 0
-  set_memory_limit "$(cat "$run/cache-memory")"
+  : "${run_dir?}"
+  [[ -s "$run_dir/cache-memory" ]] || return 0
+  set_memory_limit "$(cat "$run_dir/cache-memory")"
 }
 
 required_replicas() {
@@ -85,21 +85,21 @@ set_required_replicas() {
 # $replicas: the number that writes require.
 check_required_replicas() {
   : "${replicas?}"
-  skip_if_not_reachable
-  local now
-  now=$(required_replicas)
-  if [[ "$now" =~ ^[0-9]+$ ]] && ((now != replicas)); then pending will_be_changed; fi
+  skip_if_unreachable
+  local actual
+  actual=$(required_replicas)
+  if [[ "$actual" =~ ^[0-9]+$ ]] && ((actual != replicas)); then pending will_be_changed; fi
 }
 
 change_required_replicas() {
-  : "${replicas?}" "${run?}"
-  install -d -m 0700 "$run"
-  required_replicas >"$run/cache-replicas"
+  : "${replicas?}" "${run_dir?}"
+  install -d -m 0700 "$run_dir"
+  required_replicas >"$run_dir/cache-replicas"
   set_required_replicas "$replicas" || die cache_limit_refused
 }
 
 restore_required_replicas() {
-  : "${run?}"
-  [[ -s "$run/cache-replicas" ]] || return 0
-  set_required_replicas "$(cat "$run/cache-replicas")"
+  : "${run_dir?}"
+  [[ -s "$run_dir/cache-replicas" ]] || return 0
+  set_required_replicas "$(cat "$run_dir/cache-replicas")"
 }

@@ -2,7 +2,7 @@
 # Which Redis server is the primary, and which may become it. A server can follow a primary of an older major version,
 # but not of a newer one: it then deletes its data and cannot load the primary's.
 #
-#   $servers, $sentinels  their addresses, separated by blanks
+#   $servers, $sentinels  their addresses, separated by spaces
 source redis.sh
 source services.sh
 
@@ -24,16 +24,16 @@ current_primary() {
   done
 }
 
-# Prints $file, of a server on $own_address or of a sentinel, with the current primary.
-with_current_primary() {
-  : "${file?}" "${own_address?}" "${redis_port?}"
+# Prints $file, of a server on $local_address or of a sentinel, with the current primary.
+render_with_current_primary() {
+  : "${file?}" "${local_address?}" "${redis_port?}"
   local primary
   primary=$(current_primary)
   if [[ -z "$primary" ]]; then
     cat "$file"
   elif grep -q '^sentinel monitor ' "$file"; then
     awk -v primary="$primary" '/^sentinel monitor / {$4 = primary} {print}' "$file"
-  elif [[ "$primary" == "$own_address" ]]; then
+  elif [[ "$primary" == "$local_address" ]]; then
     sed '/^replicaof /d' "$file"
   elif grep -qxF "replicaof $primary $redis_port" "$file"; then
     cat "$file"
@@ -44,17 +44,17 @@ with_current_primary() {
 }
 
 # The file of a new host names the initial primary. If the host had that role, it would start as a second, empty one.
-check_first_role() {
-  : "${file?}" "${kept?}" "${unit?}"
-  [[ -f "$file" && ! -e "$kept/started/$unit" ]] || return 0
-  with_current_primary | cmp -s - "$file" || pending will_be_changed
+check_initial_role() {
+  : "${file?}" "${state_dir?}" "${unit?}"
+  [[ -f "$file" && ! -e "$state_dir/started/$unit" ]] || return 0
+  render_with_current_primary | cmp -s - "$file" || pending will_be_changed
 }
 
-set_first_role() {
+set_initial_role() {
   : "${file?}" "${unit?}"
   local content
   systemctl stop "$unit" # it would write the file again
-  content=$(with_current_primary)
+  content=$(render_with_current_primary)
   printf '%s\n' "$content" >"$file"
 }
 
@@ -78,17 +78,17 @@ major_versions() {
 }
 
 # Prints the replica-priority that this server must get; nothing if it has the right one. The sentinels never promote
-# a server with 0. $kept/cache-priority has the value before that.
-wanted_priority() {
-  : "${own_address?}" "${kept?}"
-  local own versions
-  own=$(major_version "$own_address")
-  ((own > 0)) || return 0
+# a server with 0. $state_dir/cache-priority has the value before that.
+desired_priority() {
+  : "${local_address?}" "${state_dir?}"
+  local local_version versions
+  local_version=$(major_version "$local_address")
+  ((local_version > 0)) || return 0
   versions=$(major_versions)
-  if ((own < ${versions##*$'\n'})); then
+  if ((local_version < ${versions##*$'\n'})); then
     [[ "$(redis_cli config get replica-priority | tail -n 1)" == 0 ]] || echo 0
-  elif [[ -e "$kept/cache-priority" && "${versions%%$'\n'*}" != 0 ]]; then
-    cat "$kept/cache-priority"
+  elif [[ -e "$state_dir/cache-priority" && "${versions%%$'\n'*}" != 0 ]]; then
+    cat "$state_dir/cache-priority"
   fi
 }
 
@@ -96,37 +96,37 @@ check_priority() {
   : "${file?}" "${redis_ca?}"
   skip_if_inactive
   grep -q "^${redis_ca:+tls-}port [1-9]" "$file" || return 0 # before a change to TLS or back
-  [[ -z "$(wanted_priority)" ]] || pending will_be_changed
+  [[ -z "$(desired_priority)" ]] || pending will_be_changed
 }
 
 set_priority() {
-  : "${kept?}"
-  local wanted
-  wanted=$(wanted_priority)
-  [[ -n "$wanted" ]] || return 0
-  [[ "$wanted" != 0 ]] || redis_cli config get replica-priority | tail -n 1 >"$kept/cache-priority"
-  [[ "$(redis_cli config set replica-priority "$wanted")" == OK && "$(redis_cli config rewrite)" == OK ]] ||
+  : "${state_dir?}"
+  local priority
+  priority=$(desired_priority)
+  [[ -n "$priority" ]] || return 0
+  [[ "$priority" != 0 ]] || redis_cli config get replica-priority | tail -n 1 >"$state_dir/cache-priority"
+  [[ "$(redis_cli config set replica-priority "$priority")" == OK && "$(redis_cli config rewrite)" == OK ]] ||
     die cache_priority_refused
-  [[ "$wanted" == 0 ]] || rm "$kept/cache-priority"
+  [[ "$priority" == 0 ]] || rm "$state_dir/cache-priority"
 }
 
-# Runs on the host of the sentinel with $own_address.
+# Runs on the host of the sentinel with $local_address.
 fail_over() {
-  : "${servers?}" "${own_address?}" "${primary_name?}"
-  local address newest before response attempt now
-  newest=$(major_versions | tail -n 1)
+  : "${servers?}" "${local_address?}" "${primary_name?}"
+  local address latest_version old_primary response attempt new_primary
+  latest_version=$(major_versions | tail -n 1)
   for address in $servers; do
-    if [[ "$(info_field "$address" role)" == slave ]] && (($(major_version "$address") < newest)); then
+    if [[ "$(info_field "$address" role)" == slave ]] && (($(major_version "$address") < latest_version)); then
       die cache_replica_too_old address="$address"
     fi
   done
-  before=$(current_primary)
-  response=$(sentinel "$own_address" failover "$primary_name")
+  old_primary=$(current_primary)
+  response=$(sentinel "$local_address" failover "$primary_name")
   [[ "$response" == OK ]] || die cache_failover_refused response="$response"
   for ((attempt = 0; attempt < 150; attempt++)); do
-    now=$(current_primary)
-    [[ -z "$now" || "$now" == "$before" ]] || return 0
+    new_primary=$(current_primary)
+    [[ -z "$new_primary" || "$new_primary" == "$old_primary" ]] || return 0
     sleep 0.2
   done
-  die cache_primary_unchanged primary="$before"
+  die cache_primary_unchanged primary="$old_primary"
 }

@@ -8,9 +8,9 @@ show_command() {
   "$@" 2>&1 || true
 }
 
-# $files: those without secrets, one on each line. $units: separated by blanks.
+# $files: those without secrets, one on each line. $units: separated by spaces.
 diagnose_host() {
-  : "${program_folder?}" "${files?}" "${units?}"
+  : "${program_dir?}" "${files?}" "${units?}"
   local file unit
   show_command date
   show_command uname -a
@@ -21,7 +21,7 @@ diagnose_host() {
   show_command ss -ltn
   show_command systemctl --failed --no-pager
   show_command dpkg-query -W 'postgresql-[0-9]*' redis-server haproxy keepalived prometheus prometheus-alertmanager grafana
-  show_command ls -l "$program_folder" "$program_folder/releases"
+  show_command ls -l "$program_dir" "$program_dir/releases"
   while read -r file; do
     [[ -z "$file" ]] || show_command cat "$file"
   done <<<"$files"

@@ -5,16 +5,16 @@ source apt.sh
 
 # print_package NAME: its installed version, or else the one that APT would install.
 print_package() {
-  local offered
+  local candidate
   if is_installed "$1"; then
     echo "package=$1 $(dpkg-query -W -f='${Version}' "$1")"
   else
-    offered=$(apt-cache policy "$1" 2>/dev/null | sed -n 's/^ *Candidate: *//p')
-    [[ -z "$offered" || "$offered" == '(none)' ]] || echo "installable=$1 $offered"
+    candidate=$(apt-cache policy "$1" 2>/dev/null | sed -n 's/^ *Candidate: *//p')
+    [[ -z "$candidate" || "$candidate" == '(none)' ]] || echo "installable=$1 $candidate"
   fi
 }
 
-# What decides whether a deployment is possible. $packages: names, separated by blanks.
+# What decides whether a deployment is possible. $packages: names, separated by spaces.
 print_system() {
   : "${packages?}"
   local libc cluster package
@@ -44,13 +44,13 @@ print_hardware() {
 }
 
 print_settings() {
-  : "${kept?}"
-  local value name folder
+  : "${state_dir?}"
+  local value name directory
   echo "kernel=$(uname -r)"
   [[ -d /run/systemd/system ]] && echo systemd=yes
   if ((EUID == 0)) || sudo -n true 2>/dev/null; then echo root=yes; fi
   # The directory itself proves nothing: the lock creates it, and `deploy destroy` leaves it. Only root can look inside.
-  if [[ -e "$kept/written" ]] || { [[ -d "$kept" && ! -x "$kept" ]] && sudo -n test -e "$kept/written" 2>/dev/null; }; then
+  if [[ -e "$state_dir/written" ]] || { [[ -d "$state_dir" && ! -x "$state_dir" ]] && sudo -n test -e "$state_dir/written" 2>/dev/null; }; then
     echo installed=yes
   fi
   value=$(dpkg-query -W -f='${Version}' libstdc++6 2>/dev/null) && echo "libstdcxx=$value"
@@ -58,17 +58,17 @@ print_settings() {
   for name in net.core.somaxconn vm.overcommit_memory fs.file-max; do
     value=$(cat "/proc/sys/${name//.//}" 2>/dev/null) && echo "setting=$name $value"
   done
-  for folder in /etc /opt /var/lib; do
-    [[ ",$(findmnt -no OPTIONS -T "$folder" 2>/dev/null)," == *,ro,* ]] && echo "read_only=$folder"
+  for directory in /etc /opt /var/lib; do
+    [[ ",$(findmnt -no OPTIONS -T "$directory" 2>/dev/null)," == *,ro,* ]] && echo "read_only=$directory"
   done
   ss -Hltn 2>/dev/null | awk '{sub(/.*:/, "", $4); print "port=" $4}'
 }
 
-# per_second AMOUNT COMMAND: prints the amount divided by the time of the command, if that succeeds.
-per_second() {
-  local begun
-  begun=$(date +%s%N)
-  "${@:2}" 2>/dev/null && awk -v amount="$1" -v time="$(($(date +%s%N) - begun))" 'BEGIN {print amount * 1e9 / time}'
+# measure_rate AMOUNT COMMAND: prints the amount divided by the time of the command, if that succeeds.
+measure_rate() {
+  local start_ns
+  start_ns=$(date +%s%N)
+  "${@:2}" 2>/dev/null && awk -v amount="$1" -v time="$(($(date +%s%N) - start_ns))" 'BEGIN {print amount * 1e9 / time}'
 }
 
 # fio_field NUMBER FILE OPTIONS: in the terse form, field 48 is the KiB written in a second, and 49 the writes.
@@ -76,32 +76,32 @@ fio_field() {
   fio --name=check --filename="$2" --size=64M --direct=1 --output-format=terse --terse-version=3 "${@:3}" 2>/dev/null | cut -d';' -f"$1"
 }
 
-# Writes a temporary file on the disk of the folder $data.
+# Writes a temporary file on the disk of the directory $data_dir.
 print_disk() (
-  : "${data?}"
-  folder=$data
-  while [[ ! -d "$folder" ]]; do folder=$(dirname "$folder"); done
-  df -Pk "$folder" | awk 'NR == 2 {print "disk_kb=" $4}'
-  [[ -w "$folder" ]] || folder=/var/tmp
-  file=$(mktemp -p "$folder" .config-center-check.XXXXXX) || exit 0
+  : "${data_dir?}"
+  directory=$data_dir
+  while [[ ! -d "$directory" ]]; do directory=$(dirname "$directory"); done
+  df -Pk "$directory" | awk 'NR == 2 {print "disk_kb=" $4}'
+  [[ -w "$directory" ]] || directory=/var/tmp
+  file=$(mktemp -p "$directory" .config-center-check.XXXXXX) || exit 0
   trap 'rm -f "$file"' EXIT
-  iops=$(per_second 500 dd if=/dev/zero of="$file" bs=4k count=500 oflag=direct,dsync conv=notrunc)
-  bandwidth=$(per_second 67.108864 dd if=/dev/zero of="$file" bs=1M count=64 oflag=direct conv=notrunc,fdatasync)
+  iops=$(measure_rate 500 dd if=/dev/zero of="$file" bs=4k count=500 oflag=direct,dsync conv=notrunc)
+  bandwidth=$(measure_rate 67.108864 dd if=/dev/zero of="$file" bs=1M count=64 oflag=direct conv=notrunc,fdatasync)
   if command -v fio >/dev/null; then
-    found=$(fio_field 49 "$file" --rw=randwrite --bs=4k --sync=dsync --time_based --runtime=2)
-    [[ -n "$found" ]] && iops=$found
-    found=$(fio_field 48 "$file" --rw=write --bs=1M --end_fsync=1)
-    [[ -n "$found" ]] && bandwidth=$(awk -v kib="$found" 'BEGIN {print kib * 1.024 / 1000}')
+    measurement=$(fio_field 49 "$file" --rw=randwrite --bs=4k --sync=dsync --time_based --runtime=2)
+    [[ -n "$measurement" ]] && iops=$measurement
+    measurement=$(fio_field 48 "$file" --rw=write --bs=1M --end_fsync=1)
+    [[ -n "$measurement" ]] && bandwidth=$(awk -v kib="$measurement" 'BEGIN {print kib * 1.024 / 1000}')
   fi
   [[ -n "$iops" ]] && echo "iops=$iops"
   [[ -n "$bandwidth" ]] && echo "bandwidth=$bandwidth"
 )
 
-# The average of five pings to each of the addresses $others, all at the same time.
+# The average of five pings to each of the addresses $peer_addresses, all at the same time.
 print_network() {
-  : "${others?}"
+  : "${peer_addresses?}"
   local address
-  for address in $others; do
+  for address in $peer_addresses; do
     getent ahosts "$address" >/dev/null || echo "unresolved=$address"
     ping -c 5 -i 0.2 -W 1 -q "$address" 2>/dev/null | awk -F/ -v address="$address" '/^rtt/ {print "latency=" address, $5}' &
   done

@@ -2,7 +2,7 @@
 # What a host needs before it is configured: packages, and the user of the node.
 source apt.sh
 
-# $packages: names, separated by blanks.
+# $packages: names, separated by spaces.
 check_packages() {
   : "${packages?}"
   local package missing=
@@ -26,17 +26,17 @@ install_packages() {
 }
 
 check_user() {
-  : "${service_folder?}"
+  : "${service_dir?}"
   id config-center >/dev/null 2>&1 || pending will_be_created
-  [[ "$(stat -c '%a %U' /etc/config-center/secrets 2>/dev/null)" == '700 config-center' && -d "$service_folder/releases" ]] ||
+  [[ "$(stat -c '%a %U' /etc/config-center/secrets 2>/dev/null)" == '700 config-center' && -d "$service_dir/releases" ]] ||
     pending folders_will_be_created
 }
 
 create_user() {
-  : "${service_folder?}" "${data?}"
+  : "${service_dir?}" "${data_dir?}"
   id config-center >/dev/null 2>&1 ||
-    useradd --system --user-group --home-dir "$data" --no-create-home --shell /usr/sbin/nologin config-center
-  install -d -m 0755 "$service_folder/releases"
+    useradd --system --user-group --home-dir "$data_dir" --no-create-home --shell /usr/sbin/nologin config-center
+  install -d -m 0755 "$service_dir/releases"
   install -d -m 0750 -g config-center /etc/config-center
   install -d -m 0700 -o config-center -g config-center /etc/config-center/secrets
 }
@@ -46,21 +46,21 @@ debian_release() {
 }
 
 check_package_files() {
-  : "${folder?}" "${fingerprint?}"
-  [[ "$(cat "$folder/fingerprint" 2>/dev/null)" == "$fingerprint $(debian_release)" ]] || pending will_be_uploaded
+  : "${directory?}" "${fingerprint?}"
+  [[ "$(cat "$directory/fingerprint" 2>/dev/null)" == "$fingerprint $(debian_release)" ]] || pending will_be_uploaded
 }
 
-# Makes a repository in $folder from the archive $uploaded: of its files, and of those in its folder for this release of
+# Makes a repository in $directory from the archive $upload_file: of its files, and of those in its directory for this release of
 # Debian. Does the same as dpkg-scanpackages, which minimal systems do not have.
 install_package_files() {
-  : "${folder?}" "${fingerprint?}" "${uploaded?}"
+  : "${directory?}" "${fingerprint?}" "${upload_file?}"
   local file release
   release=$(debian_release)
-  trap 'rm -rf "$uploaded" "$folder.new"' EXIT
-  rm -rf "$folder.new"
-  install -d -m 0755 "$folder.new"
-  cd "$folder.new" || exit
-  tar -xf "$uploaded" --no-same-owner
+  trap 'rm -rf "$upload_file" "$directory.new"' EXIT
+  rm -rf "$directory.new"
+  install -d -m 0755 "$directory.new"
+  cd "$directory.new" || exit
+  tar -xf "$upload_file" --no-same-owner
   [[ ! -d "$release" ]] || find "$release" -maxdepth 1 -name '*.deb' -exec mv -t . {} +
   find . -mindepth 1 -maxdepth 1 ! -name '*.deb' -exec rm -rf {} +
   compgen -G '*.deb' >/dev/null || die packages_lack_debian_release release="$release"
@@ -68,12 +68,12 @@ install_package_files() {
     dpkg-deb -f "./$file"
     printf 'Filename: ./%s\nSize: %s\nSHA256: %s\n\n' "$file" "$(stat -c %s "./$file")" "$(sha256sum <"$file" | cut -d' ' -f1)"
   done >Packages
-  echo "deb [trusted=yes] file:$folder ./" >sources.list
+  echo "deb [trusted=yes] file:$directory ./" >sources.list
   chmod 0644 ./*
   chmod 0755 .
   cd /
-  rm -rf "$folder"
-  mv "$folder.new" "$folder"
+  rm -rf "$directory"
+  mv "$directory.new" "$directory"
   apt_update
-  echo "$fingerprint $release" >"$folder/fingerprint"
+  echo "$fingerprint $release" >"$directory/fingerprint"
 }

@@ -18,9 +18,9 @@ maintain_node_state() {
   set_marker
 }
 
-# $servers: the URLs of the nodes, separated by commas. Exits with $warns if it cannot compare them.
+# $servers: the URLs of the nodes, separated by commas. Exits with $warning_status if it cannot compare them.
 compare_states() {
-  : "${servers?}" "${binary?}" "${warns?}"
+  : "${servers?}" "${binary?}" "${warning_status?}"
   local server output
   HOME=$(mktemp -d)
   export HOME
@@ -33,12 +33,12 @@ compare_states() {
     # Local passwords may be turned off, and maintenance must work without a person.
     echo "$output"
     say admin_login_failed
-    exit "$warns"
+    exit "$warning_status"
   done
   output=$("$binary" cluster status --checksum --server "$servers" 2>&1 >/dev/null) && return 0
   echo "$output"
   # While many changes are written, the nodes answer at different log entries. This is not an error.
-  [[ "$output" != *'cannot be compared'* ]] || exit "$warns"
+  [[ "$output" != *'cannot be compared'* ]] || exit "$warning_status"
   exit 1
 }
 
@@ -98,9 +98,9 @@ create_partition() {
 
 # report_due PHRASE QUERY
 report_due() {
-  local found
-  found=$("$2") || exit 1
-  [[ -z "$found" ]] || say "$1" names="${found//$'\n'/ }"
+  local relations
+  relations=$("$2") || exit 1
+  [[ -z "$relations" ]] || say "$1" names="${relations//$'\n'/ }"
 }
 
 check_archive() {
@@ -116,15 +116,15 @@ check_archive() {
 
 # These statements cannot run in a transaction. They do not block clients.
 maintain_archive() {
-  local tables incomplete bloated partition each
+  local tables incomplete bloated partition relation
   tables=$(tables_to_vacuum)
   incomplete=$(incomplete_indexes)
   bloated=$(bloated_indexes)
   partition=$(missing_partition)
   [[ -z "$partition" ]] || create_partition
-  for each in $tables; do archive_sql "VACUUM (ANALYZE, SKIP_LOCKED) $each"; done
-  for each in $incomplete; do archive_sql "DROP INDEX CONCURRENTLY IF EXISTS $each"; done
-  for each in $bloated; do archive_sql "REINDEX INDEX CONCURRENTLY $each"; done
+  for relation in $tables; do archive_sql "VACUUM (ANALYZE, SKIP_LOCKED) $relation"; done
+  for relation in $incomplete; do archive_sql "DROP INDEX CONCURRENTLY IF EXISTS $relation"; done
+  for relation in $bloated; do archive_sql "REINDEX INDEX CONCURRENTLY $relation"; done
   archive_sql 'SELECT pg_stat_force_next_flush()' >/dev/null
   sleep 1
 }

@@ -2,7 +2,7 @@
 # The PostgreSQL server of this host. `database_variables` (files/database.h) has the variables.
 source common.sh
 
-# That user may have no access to the current folder.
+# That user may have no access to the current directory.
 as_postgres() {
   (cd / && runuser -u postgres -- "$@")
 }
@@ -18,19 +18,19 @@ is_standby() {
   [[ -f "$database_data/standby.signal" ]]
 }
 
-# Whether the data folder has a database besides PostgreSQL's own, which have lower numbers.
-has_a_database() {
+# Whether the data directory has a database besides PostgreSQL's own, which have lower numbers.
+has_user_database() {
   : "${database_data?}"
-  local folder number
-  for folder in "$database_data"/base/*; do
-    number=${folder##*/}
+  local directory number
+  for directory in "$database_data"/base/*; do
+    number=${directory##*/}
     if [[ "$number" =~ ^[0-9]+$ ]] && ((number >= 16384)); then return 0; fi
   done
   return 1
 }
 
 # Tells the operator how to start again with an empty server.
-how_to_empty() {
+print_reset_command() {
   : "${database_data?}"
   local version=${database_data%/*}
   version=${version##*/}

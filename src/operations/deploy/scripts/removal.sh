@@ -3,38 +3,38 @@
 source common.sh
 
 check_installation_removed() {
-  : "${kept?}"
-  [[ ! -e "$kept/written" ]] || pending will_be_removed
+  : "${state_dir?}"
+  [[ ! -e "$state_dir/written" ]] || pending will_be_removed
 }
 
 remove_program() {
-  : "${node_unit?}" "${program_folder?}"
+  : "${node_unit?}" "${program_dir?}"
   systemctl disable --quiet "$node_unit" 2>/dev/null || true
-  rm -rf "$program_folder" /etc/config-center/secrets
+  rm -rf "$program_dir" /etc/config-center/secrets
 }
 
-remove_folder() {
-  rm -rf "${folder:?}"
+remove_directory() {
+  rm -rf "${directory:?}"
 }
 
-empty_folder() {
-  [[ ! -d "${folder:?}" ]] || find "$folder/" -mindepth 1 -delete
+clear_directory() {
+  [[ ! -d "${directory:?}" ]] || find "$directory/" -mindepth 1 -delete
 }
 
 # Restores the oldest saved version of each file, which is the one from before the first deployment.
 restore_original_files() {
-  : "${kept?}"
+  : "${state_dir?}"
   local runs file number original
-  runs=$(find "$kept/runs" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort -n)
+  runs=$(find "$state_dir/runs" -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort -n)
   while read -r _ file; do
     original=
     for number in $runs; do
-      original=$kept/runs/$number$file
+      original=$state_dir/runs/$number$file
       if [[ -e "$original.written" || -e "$original" ]]; then break; fi
     done
     [[ -d "${file%/*}" ]] || continue # such as that of an earlier PostgreSQL
     if [[ -e "$original" ]]; then cp -p "$original" "$file"; else rm -f "$file"; fi
-  done <"$kept/written"
+  done <"$state_dir/written"
   systemctl daemon-reload
 }
 
@@ -46,6 +46,6 @@ reset_database() {
 }
 
 # The lock is still held, so it is not deleted here.
-forget_deployments() {
-  find "${kept:?}" -mindepth 1 -maxdepth 1 ! -name lock -exec rm -rf {} +
+purge_deployment_state() {
+  find "${state_dir:?}" -mindepth 1 -maxdepth 1 ! -name lock -exec rm -rf {} +
 }

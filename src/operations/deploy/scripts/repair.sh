@@ -8,6 +8,6 @@ set_kernel_settings() {
   sysctl -q -p "$file" || true
 }
 
-synchronise_clock() {
+enable_time_sync() {
   systemctl is-active --quiet chrony ntp || systemctl enable --now --quiet systemd-timesyncd
 }

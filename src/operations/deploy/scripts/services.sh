@@ -1,11 +1,11 @@
 #!/bin/bash
 # Starts, stops and reloads the systemd service $unit.
 #
-#   $ready   a script that succeeds when the service is ready
-#   $wanted  the fingerprint of what the service should run with; its part after '-' covers what is only read at start
-#   $kept/started/UNIT              the last successful start: its fingerprint in the first line, then its $ready
-#   $run/was-active/UNIT            that file before this run, if the service was active
-#   $run/was-active/UNIT.inactive   the same, if it was not
+#   $readiness_check                   a script that succeeds when the service is ready
+#   $desired_fingerprint               the fingerprint of what the service should run with; its part after '-' covers what is only read at start
+#   $state_dir/started/UNIT            the last successful start: its fingerprint in the first line, then its $readiness_check
+#   $run_dir/was-active/UNIT           that file before this run, if the service was active
+#   $run_dir/was-active/UNIT.inactive  the same, if it was not
 source common.sh
 
 is_active() {
@@ -23,10 +23,10 @@ skip_if_inactive() {
 }
 
 passes_readiness_check() {
-  : "${ready?}"
+  : "${readiness_check?}"
   (
     set +e
-    eval "$ready"
+    eval "$readiness_check"
   )
 }
 
@@ -35,7 +35,7 @@ reset_failed() {
 }
 
 wait_until_ready() {
-  : "${unit?}" "${ready?}"
+  : "${unit?}" "${readiness_check?}"
   local attempt restarts_before restarts
   restarts_before=$(systemctl show -P NRestarts "$unit")
   for ((attempt = 0; attempt < 300; attempt++)); do
@@ -51,17 +51,17 @@ wait_until_ready() {
 }
 
 # For a service that an undo has started again, with its previous settings.
-wait_until_ready_as_before() {
-  : "${unit?}" "${kept?}"
-  local ready
-  ready=$(tail -n +2 "$kept/started/$unit" 2>/dev/null) || true
+wait_until_ready_after_undo() {
+  : "${unit?}" "${state_dir?}"
+  local readiness_check
+  readiness_check=$(tail -n +2 "$state_dir/started/$unit" 2>/dev/null) || true
   wait_until_ready
 }
 
-# restart_command FILE: prints the command of systemctl that leads from the start in FILE to $wanted, or back.
+# restart_command FILE: prints the command of systemctl that leads from the start in FILE to $desired_fingerprint, or back.
 restart_command() {
-  : "${wanted?}" "${rereads_all?}"
-  if [[ "$rereads_all" == yes && "$(head -n 1 "$1" 2>/dev/null)" == *"-${wanted#*-}" ]]; then
+  : "${desired_fingerprint?}" "${can_reload?}"
+  if [[ "$can_reload" == yes && "$(head -n 1 "$1" 2>/dev/null)" == *"-${desired_fingerprint#*-}" ]]; then
     echo reload-or-restart
   else
     echo restart
@@ -69,69 +69,69 @@ restart_command() {
 }
 
 check_running() {
-  : "${unit?}" "${kept?}" "${wanted?}"
-  local started=$kept/started/$unit how
+  : "${unit?}" "${state_dir?}" "${desired_fingerprint?}"
+  local start_record=$state_dir/started/$unit unit_command
   is_active || pending service_will_start
-  how=$(restart_command "$started")
-  [[ "$(head -n 1 "$started" 2>/dev/null)" == "$wanted" ]] || pending service_outdated command="$how"
-  passes_readiness_check || pending service_needs_restart command="$how"
+  unit_command=$(restart_command "$start_record")
+  [[ "$(head -n 1 "$start_record" 2>/dev/null)" == "$desired_fingerprint" ]] || pending service_outdated command="$unit_command"
+  passes_readiness_check || pending service_needs_restart command="$unit_command"
 }
 
 start_or_restart() {
-  : "${unit?}" "${kept?}" "${run?}" "${wanted?}" "${ready?}"
-  local started=$kept/started/$unit before=$run/was-active/$unit
-  install -d -m 0700 "$kept" "$kept/started" "$run" "$run/was-active"
-  is_active || before+=.inactive
-  cp "$started" "$before" 2>/dev/null || touch "$before"
+  : "${unit?}" "${state_dir?}" "${run_dir?}" "${desired_fingerprint?}" "${readiness_check?}"
+  local start_record=$state_dir/started/$unit previous_record=$run_dir/was-active/$unit
+  install -d -m 0700 "$state_dir" "$state_dir/started" "$run_dir" "$run_dir/was-active"
+  is_active || previous_record+=.inactive
+  cp "$start_record" "$previous_record" 2>/dev/null || touch "$previous_record"
   systemctl enable --quiet --no-reload "$unit" 2>/dev/null || true
   reset_failed
   # The first start of a node ends only when the other nodes run. So this waits for readiness, and not for systemd.
-  systemctl --no-block "$(restart_command "$started")" "$unit"
+  systemctl --no-block "$(restart_command "$start_record")" "$unit"
   wait_until_ready
-  printf '%s\n%s\n' "$wanted" "$ready" >"$started"
+  printf '%s\n%s\n' "$desired_fingerprint" "$readiness_check" >"$start_record"
 }
 
 # After a start with the files that were there: with another fingerprint than before, the next deployment restarts it.
-doubt_new_fingerprint() {
-  : "${unit?}" "${kept?}" "${run?}"
-  local started=$kept/started/$unit before=$run/was-active/$unit
-  [[ -e "$before" ]] || before+=.inactive
-  [[ "$(head -n 1 "$before")" == "$(head -n 1 "$started")" ]] || sed -i '1s/.*/unknown/' "$started"
+invalidate_changed_fingerprint() {
+  : "${unit?}" "${state_dir?}" "${run_dir?}"
+  local start_record=$state_dir/started/$unit previous_record=$run_dir/was-active/$unit
+  [[ -e "$previous_record" ]] || previous_record+=.inactive
+  [[ "$(head -n 1 "$previous_record")" == "$(head -n 1 "$start_record")" ]] || sed -i '1s/.*/unknown/' "$start_record"
 }
 
 # Neither file in was-active exists if the step has failed before it changed the service, for example on a full disk.
-stop_if_it_was_inactive() {
-  : "${unit?}" "${kept?}" "${run?}"
-  local started=$kept/started/$unit before=$run/was-active/$unit
-  [[ -e "$before.inactive" && ! -e "$before" ]] || return 0
+stop_if_previously_inactive() {
+  : "${unit?}" "${state_dir?}" "${run_dir?}"
+  local start_record=$state_dir/started/$unit previous_record=$run_dir/was-active/$unit
+  [[ -e "$previous_record.inactive" && ! -e "$previous_record" ]] || return 0
   systemctl stop "$unit"
   reset_failed # a service that waits for its next restart counts as failed when it is stopped
   # An earlier step of this run may have stopped the service. Its undo starts it again, and needs this file.
-  if [[ -s "$before.inactive" ]]; then cp "$before.inactive" "$started"; else rm -f "$started"; fi
+  if [[ -s "$previous_record.inactive" ]]; then cp "$previous_record.inactive" "$start_record"; else rm -f "$start_record"; fi
 }
 
-restart_if_it_was_active() {
-  : "${unit?}" "${kept?}" "${run?}"
-  local before=$run/was-active/$unit
-  [[ -e "$before" ]] || return 0
+restart_if_previously_active() {
+  : "${unit?}" "${state_dir?}" "${run_dir?}"
+  local previous_record=$run_dir/was-active/$unit
+  [[ -e "$previous_record" ]] || return 0
   reset_failed
-  systemctl --no-block "$(restart_command "$before")" "$unit"
-  cp "$before" "$kept/started/$unit"
-  wait_until_ready_as_before
+  systemctl --no-block "$(restart_command "$previous_record")" "$unit"
+  cp "$previous_record" "$state_dir/started/$unit"
+  wait_until_ready_after_undo
 }
 
 # For the undo of an upgrade. Ends the script, unless the node has to run the new release again.
 # $start_previous: the script that starts the previous release.
 try_previous_release() {
-  : "${start_previous?}" "${run?}" "${release?}"
+  : "${start_previous?}" "${run_dir?}" "${release?}"
   if (eval "$start_previous"); then exit 0; fi
   # If the release is the same, another attempt would be useless.
-  [[ "$(cat "$run/release" 2>/dev/null)" != "releases/$release" ]] || exit 1
+  [[ "$(cat "$run_dir/release" 2>/dev/null)" != "releases/$release" ]] || exit 1
 }
 
 restart_with_new_release() {
-  : "${unit?}" "${kept?}"
-  rm -f "$kept/started/$unit" # the next deployment restarts it, also with the same release
+  : "${unit?}" "${state_dir?}"
+  rm -f "$state_dir/started/$unit" # the next deployment restarts it, also with the same release
   reset_failed
   systemctl --no-block restart "$unit"
   wait_until_ready
@@ -139,17 +139,17 @@ restart_with_new_release() {
 }
 
 check_reloaded() {
-  : "${unit?}" "${run?}"
+  : "${unit?}" "${run_dir?}"
   skip_if_inactive
-  [[ -e "$run/reloaded-$unit" ]] || pending service_will_reload
+  [[ -e "$run_dir/reloaded-$unit" ]] || pending service_will_reload
 }
 
 reload_service() {
-  : "${unit?}" "${run?}"
+  : "${unit?}" "${run_dir?}"
   systemctl reload "$unit"
   wait_until_ready
-  install -d -m 0700 "$run"
-  touch "$run/reloaded-$unit"
+  install -d -m 0700 "$run_dir"
+  touch "$run_dir/reloaded-$unit"
 }
 
 check_stopped() {
@@ -162,10 +162,10 @@ stop_service() {
 }
 
 # For systemd a node has started when it listens. It is ready later, when it has caught up with a leader.
-start_as_before() {
+start_after_undo() {
   : "${unit?}"
   systemctl start "$unit"
-  wait_until_ready_as_before
+  wait_until_ready_after_undo
 }
 
 show_log() {

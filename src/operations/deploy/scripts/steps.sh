@@ -4,8 +4,8 @@
 source common.sh
 
 require_systemd() {
-  : "${status_without?}"
-  [[ -d /run/systemd/system ]] || exit "$status_without"
+  : "${no_systemd_status?}"
+  [[ -d /run/systemd/system ]] || exit "$no_systemd_status"
 }
 
 run_check() {
@@ -16,12 +16,12 @@ run_check() {
   ) 2>&1
 }
 
-# Prints the output of the check, and then a line with $end_mark and its exit status.
+# Prints the output of the check, and then a line with $end_marker and its exit status.
 report_check() {
-  : "${end_mark?}"
+  : "${end_marker?}"
   local status=0
   run_check || status=$?
-  printf '\n%s %s\n' "$end_mark" "$status"
+  printf '\n%s %s\n' "$end_marker" "$status"
 }
 
 run_action() {

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Security updates of the packages that the components on this host need.
 #
-#   $packages  those of the components, separated by blanks
+#   $packages  those of the components, separated by spaces
 #   $binary    the program of the node; empty if the host has none
 source apt.sh
 
@@ -16,15 +16,15 @@ update_package_lists() {
 
 # No package depends on the libraries that the program loads. All are searched at once, because each search reads the
 # lists of all packages; and also under /usr, since /lib has become a link.
-packages_of_libraries() {
+library_packages() {
   : "${binary?}"
   [[ -n "$binary" ]] || return 0
   ldd "$binary" 2>/dev/null | sed -n 's|.* => \(/[^ ]*\) .*|\1 /usr\1|p' | xargs -r dpkg -S 2>/dev/null | cut -d: -f1 | sort -u
 }
 
-needed_packages() {
+required_packages() {
   : "${packages?}"
-  echo "$packages $(packages_of_libraries)" |
+  echo "$packages $(library_packages)" |
     xargs -r apt-cache depends --recurse --installed --no-suggests --no-recommends --no-conflicts --no-breaks \
       --no-replaces --no-enhances 2>/dev/null | grep '^[a-z0-9]' | sort -u
 }
@@ -32,10 +32,10 @@ needed_packages() {
 # Prints "NAME [VERSION] (NEW VERSION …)" for each. All updates in the operator's package files count.
 pending_updates() {
   : "${apt_sources?}"
-  local needed word name rest
-  needed=$(needed_packages)
+  local required word name rest
+  required=$(required_packages)
   apt_get -s -o Debug::NoLocking=1 upgrade 2>/dev/null | while read -r word name rest; do
-    [[ "$word" == Inst && $'\n'$needed$'\n' == *$'\n'"$name"$'\n'* ]] || continue
+    [[ "$word" == Inst && $'\n'$required$'\n' == *$'\n'"$name"$'\n'* ]] || continue
     if [[ -n "$apt_sources" || "${rest,,}" == *security* ]]; then echo "$name $rest"; fi
   done
 }
@@ -54,11 +54,11 @@ install_updates() {
 
 # Restarts a service that still uses the old libraries, since only some packages restart their services. Starts it if a
 # package has stopped it: all services ran before the update.
-run_with_updates() {
+restart_after_updates() {
   : "${unit?}"
-  local process
-  process=$(systemctl show -P MainPID "$unit")
-  if grep -qE '\.so[.0-9]* \(deleted\)' "/proc/$process/maps" 2>/dev/null; then systemctl restart "$unit"; fi
+  local pid
+  pid=$(systemctl show -P MainPID "$unit")
+  if grep -qE '\.so[.0-9]* \(deleted\)' "/proc/$pid/maps" 2>/dev/null; then systemctl restart "$unit"; fi
   systemctl is-active --quiet "$unit" || systemctl start "$unit"
 }
 

@@ -4,8 +4,8 @@ source common.sh
 source http.sh
 source redis.sh
 
-# within SECONDS COMMAND…: repeats the command until it succeeds.
-within() {
+# retry_for SECONDS COMMAND…: repeats the command until it succeeds.
+retry_for() {
   local attempts=$((2 * $1))
   shift
   until ("$@") >/dev/null 2>&1; do
@@ -14,16 +14,16 @@ within() {
   done
 }
 
-# $ready: a script that succeeds when the service is ready.
+# $readiness_check: a script that succeeds when the service is ready.
 verify_service() {
-  : "${unit?}" "${ready?}"
+  : "${unit?}" "${readiness_check?}"
   systemctl is-active --quiet "$unit" || die service_not_active state="$(systemctl is-active "$unit")" unit="$unit"
-  within 15 eval "$ready" || die service_not_ready
+  retry_for 15 eval "$readiness_check" || die service_not_ready
   say service_active_since time="$(systemctl show -P ActiveEnterTimestamp "$unit")"
 }
 
 # $replicas: the names of $count replicas, as a list of SQL.
-replicas_stream() {
+replicas_are_streaming() {
   : "${port?}" "${replicas?}" "${count?}"
   local query="SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND application_name IN ($replicas)"
   [[ "$(runuser -u postgres -- psql -XAtq -p "$port" -c "$query")" == "$count" ]]
@@ -31,15 +31,15 @@ replicas_stream() {
 
 verify_database_replication() {
   cd / || exit
-  within 30 replicas_stream || die replicas_not_connected count="$count"
+  retry_for 30 replicas_are_streaming || die replicas_not_connected count="$count"
 }
 
-cache_replicates() {
+cache_is_replicating() {
   redis_cli info replication | grep -qE '^master_link_status:up|^connected_slaves:[1-9]'
 }
 
 verify_cache_replication() {
-  within 30 cache_replicates || die cache_does_not_replicate
+  retry_for 30 cache_is_replicating || die cache_does_not_replicate
 }
 
 sentinels_have_quorum() {
@@ -48,14 +48,14 @@ sentinels_have_quorum() {
 }
 
 verify_sentinel_quorum() {
-  within 30 sentinels_have_quorum || die sentinels_lack_quorum
+  retry_for 30 sentinels_have_quorum || die sentinels_lack_quorum
 }
 
 # $observer: yes or no.
 verify_leader() {
   : "${binary?}" "${port?}" "${observer?}"
   local health=("$binary" node health --ready --server "http://127.0.0.1:$port")
-  within 15 "${health[@]}" --for-writes && return
+  retry_for 15 "${health[@]}" --for-writes && return
   if [[ "$observer" == yes ]] && "${health[@]}" >/dev/null 2>&1; then die observer_cut_off; fi
   die node_refuses_changes
 }
@@ -70,12 +70,12 @@ nodes_are_up() {
 }
 
 verify_balancer() {
-  within 15 nodes_are_up || die balancer_misses_node
+  retry_for 15 nodes_are_up || die balancer_misses_node
 }
 
 verify_virtual_address() {
   : "${binary?}" "${url?}" "${address?}"
-  within 15 "$binary" node health --ready --server "$url" ||
+  retry_for 15 "$binary" node health --ready --server "$url" ||
     die virtual_address_silent address="$address"
 }
 
@@ -90,27 +90,27 @@ address_is_taken() {
 # Succeeds on the host that has the address. After a start, keepalived needs some time to choose it.
 holds_virtual_address() {
   : "${address?}" "${port?}"
-  within 15 address_is_taken || true
+  retry_for 15 address_is_taken || true
   has_address
 }
 
-# One target on each line. $login: USER:PASSWORD; empty without TLS. $left_out: sites to ignore, separated by |.
-targets_of_prometheus() {
-  : "${address?}" "${port?}" "${endpoint?}" "${login?}" "${left_out?}"
-  local path='/api/v1/targets?state=active' all
-  all=$(if [[ -n "$login" ]]; then https_get "$endpoint" "$path" "$login"; else http_get "$address" "$port" "$path"; fi) ||
+# One target on each line. $login: USER:PASSWORD; empty without TLS. $excluded_sites: sites to ignore, separated by |.
+list_prometheus_targets() {
+  : "${address?}" "${port?}" "${endpoint?}" "${login?}" "${excluded_sites?}"
+  local path='/api/v1/targets?state=active' body
+  body=$(if [[ -n "$login" ]]; then https_get "$endpoint" "$path" "$login"; else http_get "$address" "$port" "$path"; fi) ||
     return
-  grep -vE "\"site\":\"($left_out)\"" <<<"${all//'{"discoveredLabels"'/$'\n'}"
+  grep -vE "\"site\":\"($excluded_sites)\"" <<<"${body//'{"discoveredLabels"'/$'\n'}"
 }
 
 targets_are_up() {
   local targets
-  targets=$(targets_of_prometheus) && ! grep -qE '"health":"(down|unknown)"' <<<"$targets"
+  targets=$(list_prometheus_targets) && ! grep -qE '"health":"(down|unknown)"' <<<"$targets"
 }
 
 verify_targets() {
-  within 45 targets_are_up && return
-  targets_of_prometheus | tr ',' '\n' | grep -E '"(scrapeUrl|lastError|health)"' | paste - - - | grep -v '"up"' | head -5
+  retry_for 45 targets_are_up && return
+  list_prometheus_targets | tr ',' '\n' | grep -E '"(scrapeUrl|lastError|health)"' | paste - - - | grep -v '"up"' | head -5
   exit 1
 }
 
@@ -119,7 +119,7 @@ verify_entry_points() {
   : "${binary?}" "${user?}" "${settings?}" "${urls?}" "${balancers?}"
   local url report balancer address
   for url in $urls; do
-    within 15 "$binary" node health --ready --server "$url" || die entry_point_not_ready url="$url"
+    retry_for 15 "$binary" node health --ready --server "$url" || die entry_point_not_ready url="$url"
   done
   cd / || exit
   report=$(runuser -u "$user" -- "$binary" cluster probe --config "$settings" --server "${urls// /,}" 2>&1) || die_with_output "$report"
@@ -132,9 +132,9 @@ verify_entry_points() {
   done
 }
 
-# exchange ADDRESS PORT CA_FILE ALPN REQUEST: prints the response, until the server closes the connection. The request
+# send_request ADDRESS PORT CA_FILE ALPN REQUEST: prints the response, until the server closes the connection. The request
 # has escapes. An empty CA_FILE means no TLS.
-exchange() {
+send_request() {
   if [[ -n "$3" ]]; then
     local host=$1
     [[ "$host" != *:* ]] || host="[$host]"
@@ -145,15 +145,15 @@ exchange() {
 }
 
 # Sends the preface of HTTP/2. A node answers with a SETTINGS frame; a load balancer only forwards bytes.
-answers_grpc() {
+probe_grpc() {
   local preface='PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'
   # Not a pipeline, which would wait for the end of the connection.
-  [[ "$(od -An -tx1 -j3 -N6 < <(exchange "$1" "$2" "$3" h2 "$preface"))" == ' 04 00 00 00 00 00' ]]
+  [[ "$(od -An -tx1 -j3 -N6 < <(send_request "$1" "$2" "$3" h2 "$preface"))" == ' 04 00 00 00 00 00' ]]
 }
 
 # Any response of a node has a request id. Those of a load balancer have none.
-answers_as_node() {
-  exchange "$1" "$2" "$3" http/1.1 'GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
+probe_node_http() {
+  send_request "$1" "$2" "$3" http/1.1 'GET / HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' |
     grep -qi '^x-request-id:'
 }
 
@@ -163,8 +163,8 @@ verify_protocol_ports() {
   local protocol kind address port ca check
   while read -r protocol kind address port ca; do
     [[ -n "$protocol" ]] || continue
-    if [[ "$kind" == grpc ]]; then check=answers_grpc; else check=answers_as_node; fi
-    within 5 "$check" "$address" "$port" "$ca" ||
+    if [[ "$kind" == grpc ]]; then check=probe_grpc; else check=probe_node_http; fi
+    retry_for 5 "$check" "$address" "$port" "$ca" ||
       die protocol_port_silent protocol="$protocol" port="$port" address="$address"
   done <<<"$endpoints"
 }

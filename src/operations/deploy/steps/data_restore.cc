@@ -38,7 +38,7 @@ std::string uploaded_file(const Topology& topology, std::uint64_t run) {
 
 // `file`: the backup on the host.
 ShellVariables backup_variables(const Topology& topology, const std::string& file) {
-  return node_shell_variables() + ShellVariables{{"folder", backups_directory(topology)}, {"file", file}};
+  return node_shell_variables() + ShellVariables{{"directory", backups_directory(topology)}, {"file", file}};
 }
 
 Result<ProcessResult> run_backup_script(const HostPool& hosts, const std::string& host, const std::string& script) {
@@ -91,7 +91,7 @@ void append_host_error(Error& error, const std::string& host, const ErrorValue& 
 Stage make_backup_stage(const Topology& topology, const DeploymentRun& run, const std::vector<std::uint64_t>& retained_runs) {
   Stage stage{.name = "backup"};
   const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
-                                   ShellVariables{{"needed", fmt::to_string(fmt::join(retained_runs, " "))}};
+                                   ShellVariables{{"retained_runs", fmt::to_string(fmt::join(retained_runs, " "))}};
   for (const std::string& host : topology.app.hosts) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepMakeBackup{},
@@ -106,7 +106,7 @@ Stage make_backup_stage(const Topology& topology, const DeploymentRun& run, cons
 Stage make_downgrade_check_stage(const Topology& topology, const ProgramRelease& target, const DeploymentRun& run) {
   Stage stage{.name = "downgrade"};
   const ShellVariables variables = backup_variables(topology, backup_file(topology, run.number)) +
-                                   ShellVariables{{"current", std::string(kCurrentReleaseLink)},
+                                   ShellVariables{{"current_link", std::string(kCurrentReleaseLink)},
                                                   {"version", target.version},
                                                   {"target_binary", target.install_dir() + "/bin/config-center"},
                                                   {"marker", run.state_dir() + "/downgrade-checked"},
@@ -148,7 +148,7 @@ Result<RemoteBackup> upload_backup(const HostPool& hosts, const Path& file, std:
   const std::string uploaded = uploaded_file(hosts.topology, run_number);
   const std::string remote_path = fmt::format("{}/given-{}.ccbackup", backups_directory(hosts.topology), run_number);
   TRYV(connection->upload(file, uploaded, deadline));
-  const ShellVariables variables = backup_variables(hosts.topology, remote_path) + ShellVariables{{"uploaded", uploaded}};
+  const ShellVariables variables = backup_variables(hosts.topology, remote_path) + ShellVariables{{"upload_file", uploaded}};
   TRY(const ProcessResult result,
       connection->run(wrap_as_root(make_host_script("backups", "receive_and_verify_backup", variables)), deadline));
   if (!result.succeeded())
@@ -205,13 +205,13 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
   const std::string remote_changes_path = fmt::format("{}/restore-{}.json", backups_directory(topology), run.number);
   const std::string changes = run.state_dir() + "/since.json";
   const ShellVariables variables =
-      backup_variables(topology, remote_path) + ShellVariables{{"run", run.state_dir()},
-                                                         {"uploaded", uploaded},
+      backup_variables(topology, remote_path) + ShellVariables{{"run_dir", run.state_dir()},
+                                                         {"upload_file", uploaded},
                                                          {"changes", changes},
-                                                         {"since", backup.from_other_installation ? "" : remote_changes_path},
+                                                         {"since_file", backup.from_other_installation ? "" : remote_changes_path},
                                                          {"target_binary", target.install_dir() + "/bin/config-center"},
                                                          {"members", format_voters(topology)},
-                                                         {"data", topology.app.data_dir}};
+                                                         {"data_dir", topology.app.data_dir}};
   const ShellVariables download{{"marker", run.state_dir() + "/fetched"},
                                 {"phrase", std::string(errors::WillBeDownloaded::kReason)}};
 
@@ -276,18 +276,18 @@ RestoreStages make_restore_stages(const Topology& topology, const RemoteBackup& 
 
 Stage make_observer_reset_stage(const Topology& topology, const Site& site, std::uint64_t restore_run, const DeploymentRun& run) {
   Stage stage{.name = "data of " + site.name};
-  const ShellVariables variables{{"kept", std::string(kDeployStateDir)},
-                                 {"run", run.state_dir()},
-                                 {"restore", std::to_string(restore_run)},
+  const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)},
+                                 {"run_dir", run.state_dir()},
+                                 {"restore_run", std::to_string(restore_run)},
                                  {"unit", std::string(kNodeUnit)},
-                                 {"data", topology.app.data_dir}};
+                                 {"data_dir", topology.app.data_dir}};
   for (const std::string& host : site.observers) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepRestoredData{},
                            .check_script = make_host_script("observer_data", "check_observer_data", variables),
-                           .apply_script = make_host_script("observer_data", "set_observer_data_aside", variables),
-                           .undo_script = make_host_script("observer_data", "put_observer_data_back", variables),
-                           .post_undo_script = make_host_script("observer_data", "start_with_data_put_back", variables),
+                           .apply_script = make_host_script("observer_data", "stash_observer_data", variables),
+                           .undo_script = make_host_script("observer_data", "restore_observer_data", variables),
+                           .post_undo_script = make_host_script("observer_data", "start_with_restored_data", variables),
                            .timeout = kBackupTimeout});
   }
   return stage;

@@ -69,13 +69,13 @@ Step make_database_roles_step(const Topology& topology, const Secrets& secrets) 
 
 Step make_replica_clone_step(const Topology& topology, const Host& replica) {
   const ShellVariables variables =
-      database_shell_variables(*topology.database) + ShellVariables{{"replication", replication_conninfo(topology, replica)},
-                                                              {"rewinding", rewind_conninfo(topology, replica)},
+      database_shell_variables(*topology.database) + ShellVariables{{"replication_conninfo", replication_conninfo(topology, replica)},
+                                                              {"rewind_conninfo", rewind_conninfo(topology, replica)},
                                                               {"slot", replication_slot_name(replica.name)}};
   return {.host = replica.name,
           .name = errors::StepDatabaseCopy{},
-          .check_script = make_host_script("database", "check_copy", variables),
-          .apply_script = make_host_script("database", "copy_primary", variables),
+          .check_script = make_host_script("database", "check_replica", variables),
+          .apply_script = make_host_script("database", "clone_primary", variables),
           .undo_script = "",
           .timeout = std::chrono::hours(6)};
 }

@@ -28,7 +28,7 @@ std::string process_identity() {
 }
 
 ShellVariables lock_variables(const std::string& holder = "") {
-  return {{"kept", std::string(kDeployStateDir)}, {"holder", holder}};
+  return {{"state_dir", std::string(kDeployStateDir)}, {"holder", holder}};
 }
 
 Result<std::string> run_lock_script(HostConnection& connection, const std::string& script, const Deadline& deadline) {
@@ -57,7 +57,7 @@ ErrorValue describe_lock_holder(std::string_view holder) {
 Result<DeploymentLock> DeploymentLock::acquire(HostConnection& connection, const std::string& operation, const Clock& clock) {
   const std::string holder = fmt::format("{}, {}, since {}", operation, process_identity(), format_timestamp(clock.wall_time()));
   TRY(const std::string other_holder,
-      run_lock_script(connection, make_host_script("lock", "take_lock", lock_variables(holder)), {clock, clock.now() + kLockTimeout}));
+      run_lock_script(connection, make_host_script("lock", "acquire_lock", lock_variables(holder)), {clock, clock.now() + kLockTimeout}));
   if (other_holder.empty()) return DeploymentLock(connection, clock, holder);
   return fail(errors::DeploymentLocked{.holder = describe_lock_holder(other_holder)});
 }

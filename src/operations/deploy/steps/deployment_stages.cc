@@ -43,12 +43,12 @@ Stage removed_services_stage(const DesiredState& desired, bool nodes) {
     std::string units;
     for (const SystemdService& service : services)
       if (service.host == host.name) units += " " + service.unit;
-    const ShellVariables variables{{"kept", std::string(kDeployStateDir)},
-                                   {"run", desired.run.state_dir()},
-                                   {"own", units},
-                                   {"nodes", to_yes_no(nodes)},
+    const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)},
+                                   {"run_dir", desired.run.state_dir()},
+                                   {"desired_units", units},
+                                   {"node_only", to_yes_no(nodes)},
                                    {"node_unit", std::string(kNodeUnit)},
-                                   {"data", desired.topology.app.data_dir}};
+                                   {"data_dir", desired.topology.app.data_dir}};
     stage.steps.push_back({.host = host.name,
                            .name = nodes ? LocalizedMessage(errors::StepRemovedNodes{}) : LocalizedMessage(errors::StepRemovedServices{}),
                            .check_script = make_host_script("removed_services", "check_removed_services", variables),
@@ -83,10 +83,10 @@ std::string start_previous_or_new_script(const std::string& start_previous, cons
                                  const SystemdService& service) {
   return make_host_script(
              "services", "try_previous_release",
-             {{"start_previous", start_previous}, {"run", desired.run.state_dir()}, {"release", desired.release.name}}) +
+             {{"start_previous", start_previous}, {"run_dir", desired.run.state_dir()}, {"release", desired.release.name}}) +
          release_activation_script(desired.release, desired.run) +
          make_host_script("services", "restart_with_new_release",
-                     {{"unit", service.unit}, {"ready", service.readiness_script}, {"kept", std::string(kDeployStateDir)}});
+                     {{"unit", service.unit}, {"readiness_check", service.readiness_script}, {"state_dir", std::string(kDeployStateDir)}});
 }
 
 Step deploy_service_step(const DesiredState& desired, const SystemdService& service) {
@@ -160,8 +160,8 @@ Stages membership_stages(const DesiredState& desired, const Site& site) {
 Step start_without_deploy_step(const DesiredState& desired, const SystemdService& service) {
   Step step = deploy_service_step(desired, service);
   if (service.component == "app") {
-    step.apply_script += make_host_script("services", "doubt_new_fingerprint",
-                               {{"unit", service.unit}, {"kept", std::string(kDeployStateDir)}, {"run", desired.run.state_dir()}});
+    step.apply_script += make_host_script("services", "invalidate_changed_fingerprint",
+                               {{"unit", service.unit}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", desired.run.state_dir()}});
   }
   return step;
 }

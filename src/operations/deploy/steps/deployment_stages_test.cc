@@ -151,9 +151,9 @@ TEST(Stages, StopAddedNodesAfterTheyHaveLeftTheClusterIfALaterStepFails) {
   EXPECT_THAT(joining.front().undo_script, testing::AllOf(Calls("remove_node_if_added"), testing::HasSubstr("\nnode='2'\n")));
   const std::vector<Step>& nodes = std::ranges::find(stages, "app", &Stage::name)->steps;
   ASSERT_EQ(nodes.size(), 3U);
-  EXPECT_THAT(nodes[0].undo_script, Calls("stop_if_it_was_inactive"));
+  EXPECT_THAT(nodes[0].undo_script, Calls("stop_if_previously_inactive"));
   EXPECT_EQ(nodes[1].undo_script, "") << "one of three nodes has no majority, and could remove no node";
-  EXPECT_THAT(nodes[1].post_undo_script, Calls("stop_if_it_was_inactive"));
+  EXPECT_THAT(nodes[1].post_undo_script, Calls("stop_if_previously_inactive"));
 }
 
 TEST(Stages, RestartAVoterThatWorksOnlyWhileTheOthersDo) {

@@ -41,14 +41,14 @@ StepResult make_step_result(const StepRef& planned, State state, ErrorValue mess
 std::string checks_script(const std::vector<StepRef>& steps, const std::string& marker) {
   std::string script;
   for (const StepRef& ref : steps)
-    script += make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_mark", marker}});
+    script += make_host_script("steps", "report_check", {{"step_check", ref.step->check_script}, {"end_marker", marker}});
   return script;
 }
 
 // Ends the script on a host without systemd; "" if no check needs systemd.
 std::string require_systemd_script(const std::vector<StepRef>& steps) {
   const bool needs = std::ranges::any_of(steps, [](const StepRef& ref) { return ref.step->needs_systemd; });
-  return needs ? make_host_script("steps", "require_systemd", {{"status_without", std::to_string(kExitNoSystemd)}}) : "";
+  return needs ? make_host_script("steps", "require_systemd", {{"no_systemd_status", std::to_string(kExitNoSystemd)}}) : "";
 }
 
 Result<std::vector<StepResult>> check_steps(HostConnection& connection, const std::vector<StepRef>& steps, const Clock& clock) {

@@ -40,8 +40,8 @@ Stage no_replicas_stage(const DatabaseSpec& database) {
   for (const std::string& host : server_hosts(database)) {
     stage.steps.push_back({.host = host,
                            .name = errors::StepNoReplica{},
-                           .check_script = make_host_script("database_move", "check_no_replica", database_shell_variables(database)),
-                           .apply_script = make_host_script("database_move", "refuse_replica", database_shell_variables(database)),
+                           .check_script = make_host_script("database_migration", "check_no_replica", database_shell_variables(database)),
+                           .apply_script = make_host_script("database_migration", "reject_replica", database_shell_variables(database)),
                            .undo_script = ""});
   }
   return stage;
@@ -53,9 +53,9 @@ Step read_only_step(const Topology& current, const Host& successor) {
                                                   {"access", database_hba_line(*current.database, successor)}};
   return {.host = current.database->primary,
           .name = errors::StepReadOnlyPrimary{},
-          .check_script = make_host_script("database_move", "check_read_only", variables),
-          .apply_script = make_host_script("database_move", "make_read_only", variables),
-          .undo_script = make_host_script("database_move", "make_writable", variables)};
+          .check_script = make_host_script("database_migration", "check_read_only", variables),
+          .apply_script = make_host_script("database_migration", "make_read_only", variables),
+          .undo_script = make_host_script("database_migration", "make_writable", variables)};
 }
 
 Step dump_step(const DesiredState& target, const Topology& current, const Host& successor) {
@@ -71,7 +71,7 @@ Step dump_step(const DesiredState& target, const Topology& current, const Host& 
           .name = errors::StepDatabaseCopy{},
           .check_script = make_host_script("common", "check_marker", variables),
           .apply_script =
-              make_host_script("database_move", "copy_database", variables) + make_host_script("common", "set_marker", variables),
+              make_host_script("database_migration", "copy_database", variables) + make_host_script("common", "set_marker", variables),
           .undo_script = "",
           .timeout = 6h};
 }
@@ -83,7 +83,7 @@ Result<std::string> find_most_advanced_replica(const HostPool& hosts, const Data
   Error error = errors::NoReplicaReachable{};
   std::uint64_t highest = 0;
   for (const std::string& replica : database.replicas) {
-    const std::string script = make_host_script("database", "received_position", database_shell_variables(database));
+    const std::string script = make_host_script("database", "received_wal_bytes", database_shell_variables(database));
     const auto result =
         hosts.connect(hosts.topology.host(replica))->run(wrap_as_root(script), {hosts.clock, hosts.clock.now() + 30s});
     const auto position =

@@ -44,14 +44,14 @@ Step make_file_step(const std::string& host, const RenderedFile& file, const Sec
   const std::string temp_path = file.path + ".config-center-new";
   std::string validator = file.validate_command;
   if (const auto pos = validator.find("{}"); pos != std::string::npos) validator.replace(pos, 2, temp_path);
-  const ShellVariables paths{{"file", file.path}, {"kept", std::string(kDeployStateDir)}, {"run", run.state_dir()}};
+  const ShellVariables paths{{"file", file.path}, {"state_dir", std::string(kDeployStateDir)}, {"run_dir", run.state_dir()}};
   const ShellVariables variables =
       paths + ShellVariables{{"content", content},
                              {"mode", fmt::format("{:o}", file.mode)},
                              {"owner", file.owner},
                              {"masks", secret_masking_script(file, secrets)},
-                             {"status_if_changed_by_hand", std::to_string(overwrite_manual_changes ? 1 : kExitManuallyModified)},
-                             {"new", temp_path},
+                             {"drift_status", std::to_string(overwrite_manual_changes ? 1 : kExitManuallyModified)},
+                             {"temp_file", temp_path},
                              {"validator", validator},
                              {"writer", file.create_only ? find_owning_unit(file.path) : ""}};
   return {.host = host,

@@ -28,7 +28,7 @@ Step install_packages_step(const Topology& topology, const Host& host) {
 }
 
 Step create_user_step(const Topology& topology, const Host& host) {
-  const ShellVariables variables{{"service_folder", std::string(kInstallDir)}, {"data", topology.app.data_dir}};
+  const ShellVariables variables{{"service_dir", std::string(kInstallDir)}, {"data_dir", topology.app.data_dir}};
   return {.host = host.name,
           .name = errors::StepUser{},
           .check_script = make_host_script("install", "check_user", variables),

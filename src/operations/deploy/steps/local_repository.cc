@@ -32,9 +32,9 @@ std::string packages_fingerprint(const Path& directory) {
 
 Step make_local_repository_step(const Topology& topology, const Host& host) {
   const ShellVariables variables =
-      apt_shell_variables(topology) + ShellVariables{{"folder", std::string(kLocalRepositoryDir)},
+      apt_shell_variables(topology) + ShellVariables{{"directory", std::string(kLocalRepositoryDir)},
                                                {"fingerprint", packages_fingerprint(topology.packages_dir)},
-                                               {"uploaded", std::string(kPackagesUploadPath)}};
+                                               {"upload_file", std::string(kPackagesUploadPath)}};
   return {.host = host.name,
           .name = errors::StepPackageFiles{},
           .check_script = make_host_script("install", "check_package_files", variables),

@@ -8,12 +8,12 @@ namespace cc::deploy {
 Stage make_cleanup_stage(const Topology& topology) {
   Stage stage{.name = "cleaning"};
   const ShellVariables variables{
-      {"program_folder", std::string(kInstallDir)}, {"kept", std::string(kDeployStateDir)}, {"data", topology.app.data_dir}};
+      {"program_dir", std::string(kInstallDir)}, {"state_dir", std::string(kDeployStateDir)}, {"data_dir", topology.app.data_dir}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepLeftovers{},
-                           .check_script = make_host_script("cleaning", "check_leftovers", variables),
-                           .apply_script = make_host_script("cleaning", "delete_leftovers", variables),
+                           .check_script = make_host_script("cleanup", "check_leftovers", variables),
+                           .apply_script = make_host_script("cleanup", "delete_leftovers", variables),
                            .undo_script = ""});
   }
   return stage;
@@ -22,13 +22,13 @@ Stage make_cleanup_stage(const Topology& topology) {
 Stage make_maintenance_metrics_stage(const Topology& topology, const DeploymentRun& run) {
   Stage stage{.name = "report"};
   if (!topology.exporters) return stage;
-  const ShellVariables variables{{"exported", "/var/lib/prometheus/node-exporter"},
+  const ShellVariables variables{{"textfile_dir", "/var/lib/prometheus/node-exporter"},
                                  {"marker", run.state_dir() + "/reported"}};
   for (const Host& host : topology.hosts) {
     stage.steps.push_back({.host = host.name,
                            .name = errors::StepMaintenanceMetrics{},
-                           .check_script = make_host_script("cleaning", "check_reported", variables),
-                           .apply_script = make_host_script("cleaning", "report_maintenance", variables),
+                           .check_script = make_host_script("cleanup", "check_reported", variables),
+                           .apply_script = make_host_script("cleanup", "report_maintenance", variables),
                            .undo_script = ""});
   }
   return stage;

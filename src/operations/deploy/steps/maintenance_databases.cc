@@ -37,7 +37,7 @@ HostProbe make_state_consistency_probe(const Topology& topology) {
           .name = errors::CheckSameState{},
           .script =
               make_host_script("maintenance_databases", "compare_states",
-                          node_shell_variables() + ShellVariables{{"servers", servers}, {"warns", fmt::to_string(kExitWarning)}})};
+                          node_shell_variables() + ShellVariables{{"servers", servers}, {"warning_status", fmt::to_string(kExitWarning)}})};
 }
 
 Stage make_database_maintenance_stage(const Topology& topology, const DeploymentRun& run) {

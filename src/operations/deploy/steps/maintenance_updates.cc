@@ -25,7 +25,7 @@ Step update_step(const Topology& topology, const Secrets& secrets, const Host& h
   std::string action = make_host_script("updates", "install_updates", variables);
   for (const SystemdService& service : list_services(topology, secrets)) {
     if (service.host == host.name)
-      action += make_host_script("updates", "run_with_updates", {{"unit", service.unit}}) + readiness_wait_script(service);
+      action += make_host_script("updates", "restart_after_updates", {{"unit", service.unit}}) + readiness_wait_script(service);
   }
   return {.host = host.name,
           .name = errors::StepSecurityUpdates{},

@@ -25,7 +25,7 @@ ShellVariables member_variables(const Topology& topology, std::uint64_t node) {
   return {{"binary", std::string(kBinaryPath)},
           {"port", std::to_string(app.port)},
           {"node", std::to_string(node)},
-          {"added", fmt::format("{}/added/{}", kDeployStateDir, node)},
+          {"added_marker", fmt::format("{}/added/{}", kDeployStateDir, node)},
           {"members", std::to_string(all_node_hosts(topology).size())},
           {"metrics_port", std::to_string(app.metrics_port)},
           {"metrics_path", metrics_path(app)}};

@@ -97,17 +97,17 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
   Stage stage{.name = "package", .has_host_local_checks = true};
   const std::string remote_path = fmt::format("/var/tmp/config-center-{}{}", release.name, release.package_suffix());
   const ShellVariables variables =
-      apt_shell_variables(topology) + ShellVariables{{"service_folder", std::string(kInstallDir)},
+      apt_shell_variables(topology) + ShellVariables{{"service_dir", std::string(kInstallDir)},
                                                {"release", release.name},
-                                               {"current", std::string(kCurrentReleaseLink)},
-                                               {"uploaded", remote_path},
+                                               {"current_link", std::string(kCurrentReleaseLink)},
+                                               {"upload_file", remote_path},
                                                {"depends", release.dependencies}};
   for (const std::string& host : all_node_hosts(topology)) {
     Step step{.host = host,
               .name = errors::StepRelease{.release = release.name},
               .check_script = make_host_script("release", "check_release", variables)};
     if (release.package_path.empty()) {
-      step.apply_script = make_host_script("release", "refuse_missing_release", variables);
+      step.apply_script = make_host_script("release", "reject_missing_release", variables);
     } else {
       step.upload = FileUpload{.local_path = release.package_path, .remote_path = remote_path};
       step.apply_script = make_host_script("release", "install_release", variables);
@@ -119,13 +119,13 @@ Stage make_release_install_stage(const Topology& topology, const ProgramRelease&
 }
 
 std::string release_activation_script(const ProgramRelease& release, const DeploymentRun& run) {
-  return make_host_script("release", "choose_release",
-                     {{"run", run.state_dir()}, {"current", std::string(kCurrentReleaseLink)}, {"release", release.name}});
+  return make_host_script("release", "activate_release",
+                     {{"run_dir", run.state_dir()}, {"current_link", std::string(kCurrentReleaseLink)}, {"release", release.name}});
 }
 
 std::string release_rollback_script(const DeploymentRun& run) {
-  return make_host_script("release", "choose_release_before",
-                     {{"run", run.state_dir()}, {"current", std::string(kCurrentReleaseLink)}});
+  return make_host_script("release", "activate_previous_release",
+                     {{"run_dir", run.state_dir()}, {"current_link", std::string(kCurrentReleaseLink)}});
 }
 
 }  // namespace cc::run_deploy_apply

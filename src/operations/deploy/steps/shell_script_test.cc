@@ -54,7 +54,7 @@ TEST_F(HostScript, OfMaintenanceOnlyWarnsIfThePasswordOfTheAdministratorIsRefuse
   // The function replaces the command that reads the file with the password.
   const ProcessResult result =
       run(make_host_script("maintenance_databases", ".() { CONFIG_CENTER_ADMIN_PASSWORD=any; }; compare_states",
-                      {{"servers", "http://a"}, {"binary", "false"}, {"warns", "7"}}));
+                      {{"servers", "http://a"}, {"binary", "false"}, {"warning_status", "7"}}));
   EXPECT_EQ(result.exit_code, 7);
   EXPECT_THAT(format_message(parse_script_output(result.stdout_text), ErrorLanguage::english),
               testing::HasSubstr("security.local_passwords"));
@@ -64,7 +64,7 @@ TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
   const auto is_removed = [&](std::string login, std::string response) {
     return run(make_host_script("membership",
                            "log_in_as_administrator() { $login; }; http_get() { echo \"$response\"; };"
-                           "ask_local_node() { http_get; false; }; check_removed",
+                           "run_on_local_node() { http_get; false; }; check_removed",
                            {{"login", login},
                             {"response", response},
                             {"node", "4"},
@@ -82,16 +82,16 @@ TEST_F(HostScript, TakesANodeForRemovedOnlyIfTheMembersAreKnown) {
 }
 
 TEST_F(HostScript, ReportsAnInstallationOnlyAfterADeploymentHasWrittenFiles) {
-  const ShellVariables variables{{"kept", (directory.path() / "state").string()}, {"holder", "a test"}};
+  const ShellVariables variables{{"state_dir", (directory.path() / "state").string()}, {"holder", "a test"}};
   const auto is_installed = [&] {
     return run(make_host_script("facts", "set +e; sudo() { false; }; print_settings", variables))
         .stdout_text.contains("installed=yes");
   };
-  ASSERT_TRUE(run(make_host_script("lock", "take_lock", variables)).succeeded());
+  ASSERT_TRUE(run(make_host_script("lock", "acquire_lock", variables)).succeeded());
   EXPECT_FALSE(is_installed());
   ASSERT_TRUE(run("touch state/written").succeeded());
   EXPECT_TRUE(is_installed());
-  ASSERT_TRUE(run(make_host_script("removal", "forget_deployments", variables)).succeeded());
+  ASSERT_TRUE(run(make_host_script("removal", "purge_deployment_state", variables)).succeeded());
   EXPECT_FALSE(is_installed());
 }
 

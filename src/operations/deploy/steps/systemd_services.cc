@@ -79,7 +79,7 @@ std::string service_fingerprint(const SystemdService& service, const RenderedFil
 }
 
 ShellVariables service_variables(const SystemdService& service) {
-  return {{"unit", service.unit}, {"ready", service.readiness_script}, {"kept", std::string(kDeployStateDir)}};
+  return {{"unit", service.unit}, {"readiness_check", service.readiness_script}, {"state_dir", std::string(kDeployStateDir)}};
 }
 
 }  // namespace
@@ -167,21 +167,21 @@ std::string readiness_wait_script(const SystemdService& service) {
 
 Step make_ensure_running_step(const SystemdService& service, const RenderedFiles& files, std::string_view release, const DeploymentRun& run) {
   const ShellVariables variables =
-      service_variables(service) + ShellVariables{{"run", run.state_dir()},
-                                                  {"wanted", service_fingerprint(service, files, release)},
-                                                  {"rereads_all", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
+      service_variables(service) + ShellVariables{{"run_dir", run.state_dir()},
+                                                  {"desired_fingerprint", service_fingerprint(service, files, release)},
+                                                  {"can_reload", to_yes_no(service.reload_support == SystemdService::ReloadSupport::full)}};
   return {.host = service.host,
           .name = errors::StepService{.unit = service.unit},
           .check_script = make_host_script("services", "check_running", variables),
           .apply_script = make_host_script("services", "start_or_restart", variables),
-          .undo_script = make_host_script("services", "stop_if_it_was_inactive", variables),
-          .post_undo_script = make_host_script("services", "restart_if_it_was_active", variables),
+          .undo_script = make_host_script("services", "stop_if_previously_inactive", variables),
+          .post_undo_script = make_host_script("services", "restart_if_previously_active", variables),
           .needs_systemd = true};
 }
 
 std::optional<Step> make_reload_step(const SystemdService& service, const DeploymentRun& run) {
   if (service.reload_support == SystemdService::ReloadSupport::none) return std::nullopt;
-  const ShellVariables variables = service_variables(service) + ShellVariables{{"run", run.state_dir()}};
+  const ShellVariables variables = service_variables(service) + ShellVariables{{"run_dir", run.state_dir()}};
   return Step{.host = service.host,
               .name = errors::StepService{.unit = service.unit},
               .check_script = make_host_script("services", "check_reloaded", variables),
@@ -196,7 +196,7 @@ Step make_stop_step(const SystemdService& service) {
           .name = errors::StepService{.unit = service.unit},
           .check_script = make_host_script("services", "check_stopped", variables),
           .apply_script = make_host_script("services", "stop_service", variables),
-          .undo_script = make_host_script("services", "start_as_before", variables),
+          .undo_script = make_host_script("services", "start_after_undo", variables),
           .needs_systemd = true};
 }
 

@@ -14,10 +14,10 @@ namespace {
 std::string delete_data_script(const Topology& topology, const Host& host) {
   std::string script;
   const auto clear_directory = [&](const char* directory) {
-    script += make_host_script("removal", "empty_folder", {{"folder", directory}});
+    script += make_host_script("removal", "clear_directory", {{"directory", directory}});
   };
   if (is_host_listed(host.name, all_node_hosts(topology)))
-    script += make_host_script("removal", "remove_folder", {{"folder", topology.app.data_dir}});
+    script += make_host_script("removal", "remove_directory", {{"directory", topology.app.data_dir}});
   if (topology.database && is_host_listed(host.name, server_hosts(*topology.database)))
     script += make_host_script("removal", "reset_database", {{"settings", "/etc/postgresql/VERSION"}});
   if (topology.cache && is_host_listed(host.name, server_hosts(*topology.cache))) clear_directory("/var/lib/redis");
@@ -30,18 +30,18 @@ std::string delete_data_script(const Topology& topology, const Host& host) {
 
 Stage make_uninstall_stage(const Topology& topology, bool keep_data) {
   Stage stage{.name = "remove"};
-  const ShellVariables variables{{"kept", std::string(kDeployStateDir)}};
+  const ShellVariables variables{{"state_dir", std::string(kDeployStateDir)}};
   for (const Host& host : topology.hosts) {
     std::string action;
     if (is_host_listed(host.name, all_node_hosts(topology)))
       action +=
           make_host_script("removal", "remove_program",
-                      {{"node_unit", std::string(kNodeUnit)}, {"program_folder", std::string(kInstallDir)}});
+                      {{"node_unit", std::string(kNodeUnit)}, {"program_dir", std::string(kInstallDir)}});
     if (!topology.packages_dir.empty())
-      action += make_host_script("removal", "remove_folder", {{"folder", std::string(kLocalRepositoryDir)}});
+      action += make_host_script("removal", "remove_directory", {{"directory", std::string(kLocalRepositoryDir)}});
     action += make_host_script("removal", "restore_original_files", variables);
     if (!keep_data) action += delete_data_script(topology, host);
-    action += make_host_script("removal", "forget_deployments", variables);
+    action += make_host_script("removal", "purge_deployment_state", variables);
     stage.steps.push_back(
         {.host = host.name,
          .name = keep_data ? LocalizedMessage(errors::StepRemoveFiles{}) : LocalizedMessage(errors::StepRemoveFilesAndData{}),

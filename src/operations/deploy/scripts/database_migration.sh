@@ -1,20 +1,20 @@
 #!/bin/bash
 # Moves the database to a server that cannot be a replica, because it has another major version: by dump and restore.
 #
-#   $kept/database-read-only  on the old primary: it runs as a standby for the move, and stays one afterwards
+#   $state_dir/database-read-only  on the old primary: it runs as a standby for the move, and stays one afterwards
 source postgresql.sh
 
 check_no_replica() {
   if is_standby; then pending database_host_is_replica; fi
 }
 
-refuse_replica() {
-  die database_target_is_replica command="$(how_to_empty)"
+reject_replica() {
+  die database_target_is_replica command="$(print_reset_command)"
 }
 
 check_read_only() {
-  : "${kept?}" "${access_file?}" "${access?}"
-  [[ -e "$kept/database-read-only" && "$(sql 'SELECT pg_is_in_recovery()')" == t ]] && grep -qF "$access" "$access_file" && return 0
+  : "${state_dir?}" "${access_file?}" "${access?}"
+  [[ -e "$state_dir/database-read-only" && "$(sql 'SELECT pg_is_in_recovery()')" == t ]] && grep -qF "$access" "$access_file" && return 0
   pending will_be_restarted
 }
 
@@ -26,11 +26,11 @@ remove_access() {
 # A standby answers reads, and no client can write to it, also after a restart. The nodes keep what they cannot write.
 # $access: the line of pg_hba.conf for the new host.
 make_read_only() {
-  : "${kept?}" "${access_file?}" "${access?}" "${database_data?}" "${database_unit?}"
-  if [[ ! -e "$kept/database-read-only" ]]; then
+  : "${state_dir?}" "${access_file?}" "${access?}" "${database_data?}" "${database_unit?}"
+  if [[ ! -e "$state_dir/database-read-only" ]]; then
     [[ "$(sql 'SELECT pg_is_in_recovery()')" == f ]] || die database_not_running_primary
     sql CHECKPOINT # shortens the restart
-    touch "$kept/database-read-only"
+    touch "$state_dir/database-read-only"
   fi
   remove_access
   echo "$access  # for the move" >>"$access_file"
@@ -39,17 +39,17 @@ make_read_only() {
 }
 
 make_writable() {
-  : "${kept?}" "${database_data?}" "${database_unit?}"
-  [[ -e "$kept/database-read-only" ]] || return 0
+  : "${state_dir?}" "${database_data?}" "${database_unit?}"
+  [[ -e "$state_dir/database-read-only" ]] || return 0
   remove_access
   systemctl stop "$database_unit"
-  rm -f "$database_data/standby.signal" "$kept/database-read-only"
+  rm -f "$database_data/standby.signal" "$state_dir/database-read-only"
   systemctl start "$database_unit"
 }
 
 # Restores all of the database $name, or nothing. $source: the connection string for the old primary.
 copy_database() {
-  : "${name?}" "${owner?}" "${password?}" "${source?}" "${database_programs?}" "${database_port?}"
+  : "${name?}" "${owner?}" "${password?}" "${source?}" "${database_bin_dir?}" "${database_port?}"
   # No replica exists yet that could confirm a commit.
   local -x PGOPTIONS='-c synchronous_commit=local -c statement_timeout=0'
   local tables
@@ -59,8 +59,8 @@ copy_database() {
     sql "CREATE DATABASE \"$name\" OWNER \"$owner\""
   fi
   set -o pipefail
-  PGPASSWORD=$password as_postgres "$database_programs/pg_dump" -w --format=custom --compress=0 -d "$source" |
-    as_postgres "$database_programs/pg_restore" --single-transaction --no-owner --no-privileges --role="$owner" \
+  PGPASSWORD=$password as_postgres "$database_bin_dir/pg_dump" -w --format=custom --compress=0 -d "$source" |
+    as_postgres "$database_bin_dir/pg_restore" --single-transaction --no-owner --no-privileges --role="$owner" \
       -p "$database_port" -d "$name"
   sql ANALYZE "$name"
 }
