@@ -91,13 +91,13 @@ endif()
 
 add_custom_target(unit_tests)
 add_custom_target(large_tests)
-foreach(folder IN LISTS CC_FOLDERS)
-  add_subdirectory(src/${folder})
+foreach(directory IN LISTS CC_LIBRARY_DIRS)
+  add_subdirectory(src/${directory})
 endforeach()
 
 add_executable(config-center src/main.cc ${CC_SANITIZER_OBJECT})
 target_link_libraries(config-center PRIVATE cc_cli cc_warnings)
-list(TRANSFORM CC_FOLDERS REPLACE ".*/" "" OUTPUT_VARIABLE libraries)
+list(TRANSFORM CC_LIBRARY_DIRS REPLACE ".*/" "" OUTPUT_VARIABLE libraries)
 cc_link_optimized_first(config-center ${libraries})
 # Most memory of a publish is freed by another thread, which is slow with the system's malloc: jemalloc allows a quarter
 # more publishes. Sanitizers have their own malloc.
@@ -115,7 +115,7 @@ if(CC_CONSOLE)
   cc_add_documentation(config-center)
 endif()
 # Not in builds for a debugger or clang-tidy: config-center contains all its files.
-if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND CC_TOGETHER GREATER 1)
+if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo" AND CC_UNITY_BATCH_SIZE GREATER 1)
   include(AgentProgram)
 endif()
 

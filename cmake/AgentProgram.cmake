@@ -22,15 +22,15 @@ set(names_cli address cli clients/agent clients/agent_options clients/run comple
   deferred_signals help_formatter i18n option_advice option_validators session structured_output suggestion table_output
   terminal usage_errors verb_aliases)
 set(sources ${PROJECT_SOURCE_DIR}/src/agent_main.cc)
-foreach(folder base model documents contract api_client agent net/http cli)
-  get_filename_component(name ${folder} NAME)
-  list(TRANSFORM names_${name} REPLACE "(.+)" "${PROJECT_SOURCE_DIR}/src/${folder}/\\1.cc" OUTPUT_VARIABLE files)
+foreach(directory base model documents contract api_client agent net/http cli)
+  get_filename_component(name ${directory} NAME)
+  list(TRANSFORM names_${name} REPLACE "(.+)" "${PROJECT_SOURCE_DIR}/src/${directory}/\\1.cc" OUTPUT_VARIABLE files)
   list(APPEND sources ${files})
 endforeach()
 list(LENGTH sources count)
 block(PROPAGATE sources)
-  set(CC_TOGETHER ${count})  # each further file would compile fmt and spdlog again
-  cc_together(sources agent_program)
+  set(CC_UNITY_BATCH_SIZE ${count})  # each further file would compile fmt and spdlog again
+  cc_unity_sources(sources agent_program)
 endblock()
 
 set(libraries "")

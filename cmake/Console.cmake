@@ -1,7 +1,7 @@
 # cc_add_console(<program>): npm builds the web console, console/, and its files become part of the program. Without
 # Node.js: -DCC_CONSOLE=OFF.
 #
-# npm writes to the build folder, except node_modules, which all build folders of a clone share.
+# npm writes to the build directory, except node_modules, which all build directories of a clone share.
 option(CC_CONSOLE "Put the web console and the documentation into config-center; needs Node.js 20.19 or later with npm, and pip" ON)
 
 function(cc_add_console program)

@@ -1,5 +1,5 @@
 # cc_add_documentation(<program>): Zensical builds the site of docs/ in both languages, and its files become part of the
-# program, which serves them at /docs/. The build fails if a link is broken. Its packages go to the build folder.
+# program, which serves them at /docs/. The build fails if a link is broken. Its packages go to the build directory.
 function(cc_add_documentation program)
   set(site ${PROJECT_SOURCE_DIR}/docs/site)
   set(out ${PROJECT_BINARY_DIR}/documentation)

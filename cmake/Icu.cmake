@@ -11,12 +11,12 @@ block()
   find_program(CC_GENCCODE genccode PATHS /usr/sbin REQUIRED)
 
   string(REGEX MATCH "^[0-9]+" major ${ICU_VERSION})
-  set(folder ${PROJECT_BINARY_DIR}/icu)
+  set(directory ${PROJECT_BINARY_DIR}/icu)
   set(package icudt${major}l.dat)  # the name of the file is part of the name of each item
   list(JOIN items "\n" lines)
-  file(CONFIGURE OUTPUT ${folder}/items.txt CONTENT "${lines}\n")
+  file(CONFIGURE OUTPUT ${directory}/items.txt CONTENT "${lines}\n")
   # Debian has the data only as a library of one object file.
-  add_custom_command(OUTPUT ${folder}/icudt${major}_dat.c
+  add_custom_command(OUTPUT ${directory}/icudt${major}_dat.c
     COMMAND ${CMAKE_COMMAND} -E make_directory all
     COMMAND ${CMAKE_AR} x ${CC_STATIC_icudata} icudt${major}l_dat.o
     COMMAND ${CMAKE_OBJCOPY} -O binary --only-section=.rodata icudt${major}l_dat.o all/${package}
@@ -25,9 +25,9 @@ block()
     COMMAND ${CMAKE_COMMAND} -E rename ${package} icudt${major}.dat  # which gives the symbol that ICU uses
     COMMAND ${CC_GENCCODE} --quiet icudt${major}.dat
     COMMAND ${CMAKE_COMMAND} -E rm -r all icudt${major}l_dat.o
-    DEPENDS ${CC_STATIC_icudata} ${folder}/items.txt
-    WORKING_DIRECTORY ${folder} COMMENT "Selecting the data of ICU" VERBATIM)
-  add_library(cc_icu_data STATIC ${folder}/icudt${major}_dat.c)
+    DEPENDS ${CC_STATIC_icudata} ${directory}/items.txt
+    WORKING_DIRECTORY ${directory} COMMENT "Selecting the data of ICU" VERBATIM)
+  add_library(cc_icu_data STATIC ${directory}/icudt${major}_dat.c)
 
   add_library(cc_icu INTERFACE)
   target_link_libraries(cc_icu INTERFACE ${CC_STATIC_icui18n} ${CC_STATIC_icuuc} cc_icu_data ${CMAKE_DL_LIBS})

@@ -1,13 +1,13 @@
-# The libraries of src/, and which may link and include which, as data. A library is a folder with a CMakeLists.txt, and
+# The libraries of src/, and which may link and include which, as data. A library is a directory with a CMakeLists.txt, and
 # is named after the last part of its path. It may use the libraries on its line and nothing else; third-party libraries
 # are confined to those that name them. cc_library() refuses anything else at configure time, and the test `layers`
 # (script/check_layers.py) checks every #include against the same list.
 #
-#   CC_FOLDERS          the folders, from the bottom to the top; each uses only those before it
+#   CC_LIBRARY_DIRS     the directories, from the bottom to the top; each uses only those before it
 #   CC_LAYER_<name>     the libraries that it may use
 #   CC_EXTERNAL_<name>  third-party header prefixes that only the libraries naming them may include
 
-set(CC_FOLDERS
+set(CC_LIBRARY_DIRS
   base
   model
   documents documents/lint documents/schema

@@ -15,7 +15,7 @@ endfunction()
 # Suites named Privileged… need root, so they become unit/<name>/privileged, in the CI tier.
 #
 # One test by its name: build/release/src/documents/documents_test --gtest_filter='Format*'
-set(CC_TESTS_OF_A_PROCESS 30)
+set(CC_TESTS_PER_SHARD 30)
 
 function(cc_unit_tests target name tier)
   set(tests "")
@@ -24,7 +24,7 @@ function(cc_unit_tests target name tier)
     list(APPEND tests ${found})
   endforeach()
   list(LENGTH tests count)
-  math(EXPR processes "1 + ${count} / ${CC_TESTS_OF_A_PROCESS}")
+  math(EXPR processes "1 + ${count} / ${CC_TESTS_PER_SHARD}")
   foreach(number RANGE 1 ${processes})
     math(EXPR index "${number} - 1")
     cc_test(unit/${name}/${number} unit ${tier} COMMAND ${target} --gtest_brief=1 --gtest_filter=-Privileged*)

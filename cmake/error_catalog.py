@@ -1,6 +1,6 @@
 """Turns the files errors.toml below src/ into code. src/base/error.h says how they are written.
 
-  error_catalog.py c++ FOLDER   an errors.h for each of them, and base/error_catalog.inc with all sentences
+  error_catalog.py c++ DIR   an errors.h for each of them, and base/error_catalog.inc with all sentences
   error_catalog.py json         prints the Chinese sentences by reason, for the console
 
 A file is only written if it changes, so a better sentence compiles one file."""
@@ -14,7 +14,7 @@ import typing
 
 SOURCE = pathlib.Path(__file__).resolve().parent.parent / "src"
 FIELD = re.compile(r"\{([a-z][a-z0-9_]*)(:q|\|[^|{}]*\|[^|{}]*)?\}")
-ADDED_LATER = {"context", "advice"}  # Error::with_context() and Error::with_advice()
+RESERVED_FIELDS = {"context", "advice"}  # Error::with_context() and Error::with_advice()
 
 
 class Entry(typing.NamedTuple):
@@ -24,26 +24,26 @@ class Entry(typing.NamedTuple):
     chinese: str
 
 
-def fields_of(sentence):
+def field_names(message):
     """In the order of their first use."""
-    return list(dict.fromkeys(name for name, _ in FIELD.findall(sentence)))
+    return list(dict.fromkeys(name for name, _ in FIELD.findall(message)))
 
 
-def entries_of(file):
+def parse_entries(file):
     try:
         tables = tomllib.loads(file.read_text(encoding="utf-8"))
     except tomllib.TOMLDecodeError as error:
         sys.exit(f"{file}: {error}")
     for code, reasons in tables.items():
-        for reason, sentences in reasons.items():
-            if not re.fullmatch(r"[a-z][a-z0-9_]*", reason) or set(sentences) != {"en", "zh"}:
+        for reason, messages in reasons.items():
+            if not re.fullmatch(r"[a-z][a-z0-9_]*", reason) or set(messages) != {"en", "zh"}:
                 sys.exit(f"{file}: {reason} needs a name in snake_case, and the sentences en and zh")
-            english, chinese = sentences["en"], sentences["zh"]
+            english, chinese = messages["en"], messages["zh"]
             # Chinese has no use for a number that only selects a plural.
-            shown = {name for name, form in FIELD.findall(english) if not form.startswith("|")}
-            if not shown <= set(fields_of(chinese)) <= set(fields_of(english)):
+            printed_fields = {name for name, form in FIELD.findall(english) if not form.startswith("|")}
+            if not printed_fields <= set(field_names(chinese)) <= set(field_names(english)):
                 sys.exit(f"{file}: the sentences of {reason} have different fields")
-            if ADDED_LATER & set(fields_of(english)):
+            if RESERVED_FIELDS & set(field_names(english)):
                 sys.exit(f"{file}: {reason} may not have a field named context or advice")
             if any(form.startswith("|") for _, form in FIELD.findall(chinese)):
                 sys.exit(f"{file}: the Chinese sentence of {reason} has a plural")
@@ -54,7 +54,7 @@ def read_catalog():
     """The entries of each file."""
     catalog, known = {}, {}
     for file in sorted(SOURCE.rglob("errors.toml")):
-        catalog[file] = list(entries_of(file))
+        catalog[file] = list(parse_entries(file))
         for entry in catalog[file]:
             if entry.reason in known:
                 sys.exit(f"{file}: {entry.reason} is also in {known[entry.reason]}; use that, or another name")
@@ -66,11 +66,11 @@ def type_name(reason):
     return "".join(word.capitalize() for word in reason.split("_"))
 
 
-def header_of(file, entries):
+def render_header(file, entries):
     lines = [f"// Generated from src/{file.relative_to(SOURCE)}.", "#pragma once", '#include "base/result.h"']
     lines.append("namespace cc::errors {")
     for entry in entries:
-        fields = fields_of(entry.english)
+        fields = field_names(entry.english)
         values = ", ".join(f"&{name}" for name in fields)
         members = f"ErrorValue {', '.join(fields)}; " if fields else ""
         result, factory = ("LocalizedMessage", "localized_message") if entry.code == "phrase" else ("Error", "error")
@@ -81,33 +81,33 @@ def header_of(file, entries):
     return "\n".join([*lines, "}", ""])
 
 
-def table_of(entries):
+def render_table(entries):
     def literal(text):
         return json.dumps(text, ensure_ascii=False)
 
     return "".join(
-        f'{{"{entry.reason}", Code::{entry.code.replace("phrase", "internal")}, "{" ".join(fields_of(entry.english))}", '
+        f'{{"{entry.reason}", Code::{entry.code.replace("phrase", "internal")}, "{" ".join(field_names(entry.english))}", '
         f"{literal(entry.english)}, {literal(entry.chinese)}}},\n"
         for entry in entries
     )
 
 
-def write(file, text):
+def write_if_changed(file, text):
     if not file.exists() or file.read_text(encoding="utf-8") != text:
         file.parent.mkdir(parents=True, exist_ok=True)
         file.write_text(text, encoding="utf-8")
 
 
-def main(language, folder=None):
+def main(language, output_dir=None):
     catalog = read_catalog()
-    entries = sorted(entry for some in catalog.values() for entry in some)
+    entries = sorted(entry for file_entries in catalog.values() for entry in file_entries)
     if language == "json":
         print(json.dumps({entry.reason: entry.chinese for entry in entries}))
         return
-    target = pathlib.Path(folder)
-    for file, some in catalog.items():
-        write(target / file.relative_to(SOURCE).with_suffix(".h"), header_of(file, some))
-    write(target / "base/error_catalog.inc", table_of(entries))
+    target = pathlib.Path(output_dir)
+    for file, file_entries in catalog.items():
+        write_if_changed(target / file.relative_to(SOURCE).with_suffix(".h"), render_header(file, file_entries))
+    write_if_changed(target / "base/error_catalog.inc", render_table(entries))
 
 
 if __name__ == "__main__":

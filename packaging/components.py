@@ -1,7 +1,7 @@
-"""components.py NAME PROGRAM FOLDER [FILE...]: describes the work of others that a package contains.
+"""components.py NAME PROGRAM DIR [FILE...]: describes the work of others that a package contains.
 
 NAME is config-center or config-center-agent, and each FILE a file of this system that is packed with PROGRAM. Writes
-into FOLDER: sbom.cdx.json (CycloneDX), third-party.txt.gz (the licenses), and status (as dpkg has it).
+into DIR: sbom.cdx.json (CycloneDX), third-party.txt.gz (the licenses), and status (as dpkg has it).
 For a cross build, script/package sets SYSROOT and TARGET_CC, and the Debian packages are those of the sysroot.
 """
 
@@ -25,19 +25,19 @@ COMPILER = os.environ.get("TARGET_CC", "clang-19").split()
 DPKG_QUERY = ["dpkg-query", f"--root={SYSROOT}/"]
 
 # What is compiled or linked into each program, by one of its headers.
-IN_BOTH = ["boost/version.hpp", "CLI/CLI.hpp", "toml++/toml.h", "fmt/format.h", "spdlog/spdlog.h", "stdio.h"]
-COMPILED_IN = {
+COMMON_HEADERS = ["boost/version.hpp", "CLI/CLI.hpp", "toml++/toml.h", "fmt/format.h", "spdlog/spdlog.h", "stdio.h"]
+DEPENDENCY_HEADERS = {
     "config-center": [
-        *IN_BOTH,
+        *COMMON_HEADERS,
         "kainjow/mustache.hpp",
         "SQLiteCpp/Database.h",
         "google/protobuf/any.h",
         "unicode/uchar.h",
     ],
-    "config-center-agent": [*IN_BOTH, "yaml-cpp/yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
+    "config-center-agent": [*COMMON_HEADERS, "yaml-cpp/yaml.h", "sodium.h", "openssl/ssl.h", "zlib.h", "zstd.h"],
 }
 # Of docs/site/requirements.txt, those whose files are part of the documentation.
-IN_THE_DOCUMENTATION = ["zensical", "zensical-ui"]
+DOCUMENTATION_PACKAGES = ["zensical", "zensical-ui"]
 
 
 @dataclasses.dataclass
@@ -50,7 +50,7 @@ class Component:
     status: str = ""  # of a Debian package
 
 
-def output_of(*command, check=True):
+def command_output(*command, check=True):
     return subprocess.run(command, check=check, capture_output=True, text=True).stdout
 
 
@@ -59,21 +59,21 @@ def purl(kind, name, version, **qualifiers):
     return f"pkg:{kind}/{urllib.parse.quote(name)}@{urllib.parse.quote(version)}{'?' if query else ''}{query}"
 
 
-def license_files(folder):
-    return sorted(file for file in folder.glob("*") if re.match("(?i)licen[cs]e|copying|notice", file.name))
+def license_files(directory):
+    return sorted(file for file in directory.glob("*") if re.match("(?i)licen[cs]e|copying|notice", file.name))
 
 
 def debian_packages(files):
     # dpkg knows some files by their paths without /usr.
     files = [os.path.realpath(file).removeprefix(SYSROOT).removeprefix("/usr") for file in files]
-    lines = output_of(*DPKG_QUERY, "--search", *files, *(f"/usr{file}" for file in files), check=False)
+    lines = command_output(*DPKG_QUERY, "--search", *files, *(f"/usr{file}" for file in files), check=False)
     owners = {file.removeprefix("/usr"): owner for owner, file in re.findall(r"^(\S+): (/.*)", lines, re.M)}
     if unknown := [file for file in files if file not in owners]:
         sys.exit(f"{unknown[0]} belongs to no Debian package")
     release = platform.freedesktop_os_release()
     system = f"{release['ID']}-{release.get('VERSION_ID', 'sid')}"
     fields = "${Package} ${Version} ${Architecture} ${source:Package} ${source:Version}\n"
-    for line in output_of(*DPKG_QUERY, "--show", f"--showformat={fields}", *set(owners.values())).splitlines():
+    for line in command_output(*DPKG_QUERY, "--show", f"--showformat={fields}", *set(owners.values())).splitlines():
         name, version, architecture, source, source_version = line.split()
         yield Component(
             name,
@@ -93,12 +93,12 @@ def crates(program):
         pin = {"version": pin} if isinstance(pin, str) else pin
         name, version = pin.get("package", name), pin["version"].removeprefix("=")
         crate = Component(name, version, purl("cargo", name, version))
-        for folder in sorted(cargo.glob(f"registry/src/*/{name}-{version}*")):
-            if folder.name.partition("+")[0] == f"{name}-{version}":
-                expression = tomllib.loads((folder / "Cargo.toml").read_text())["package"]["license"]
-                crate.license, crate.notices = re.sub(" ?/ ?", " OR ", expression), license_files(folder)
+        for directory in sorted(cargo.glob(f"registry/src/*/{name}-{version}*")):
+            if directory.name.partition("+")[0] == f"{name}-{version}":
+                expression = tomllib.loads((directory / "Cargo.toml").read_text())["package"]["license"]
+                crate.license, crate.notices = re.sub(" ?/ ?", " OR ", expression), license_files(directory)
         yield crate
-    for version in re.findall(r"rustc version (\S+)", output_of("readelf", "--string-dump=.comment", program)):
+    for version in re.findall(r"rustc version (\S+)", command_output("readelf", "--string-dump=.comment", program)):
         yield Component("rust-std", version, purl("generic", "rust-std", version), "MIT OR Apache-2.0")
 
 
@@ -113,12 +113,12 @@ def npm_packages():
 
 def documentation_packages():
     pins = dict(re.findall(r"^(\S+)==(\S+)", (ROOT / "docs/site/requirements.txt").read_text(), re.M))
-    for name in IN_THE_DOCUMENTATION:
+    for name in DOCUMENTATION_PACKAGES:
         installed = next(ROOT.glob(f"build/*/documentation/packages/{name.replace('-', '_')}-{pins[name]}.dist-info"))
         yield Component(name, pins[name], purl("pypi", name, pins[name]), "MIT", license_files(installed / "licenses"))
 
 
-def sbom(product, components):
+def build_sbom(product, components):
     def entry(kind, component):
         licenses = {"licenses": [{"expression": component.license}]} if component.license else {}
         names = {"bom-ref": component.purl, "name": component.name, "version": component.version}
@@ -134,18 +134,18 @@ def sbom(product, components):
         "components": [
             # Scanners choose the advisories for Debian's packages by this one.
             {"type": "operating-system", "name": release["ID"], "version": release.get("VERSION_ID", "sid")},
-            *(entry("library", each) for each in components),
+            *(entry("library", dependency) for dependency in components),
         ],
-        "dependencies": [{"ref": product.purl, "dependsOn": [each.purl for each in components]}],
+        "dependencies": [{"ref": product.purl, "dependsOn": [dependency.purl for dependency in components]}],
     }
 
 
 def notices(components):
     """Each text once, below the names of all components that have it."""
     texts = {}
-    for each in components:
-        text = "\n".join(file.read_text(errors="replace") for file in each.notices if file.is_file())
-        texts.setdefault(text or f"License: {each.license or 'see the package'}\n", []).append(each.purl)
+    for dependency in components:
+        text = "\n".join(file.read_text(errors="replace") for file in dependency.notices if file.is_file())
+        texts.setdefault(text or f"License: {dependency.license or 'see the package'}\n", []).append(dependency.purl)
     for name in sorted(set(re.findall(r"/usr/share/common-licenses/([\w.-]*\w)", "".join(texts)))):
         if (file := pathlib.Path("/usr/share/common-licenses", name)).exists():
             texts.setdefault(file.read_text(), []).append(str(file))
@@ -153,21 +153,23 @@ def notices(components):
     return "".join("\n".join([rule, *names, rule, text, ""]) for text, names in texts.items())
 
 
-def main(name, program, folder, *files):
-    standard_library = output_of(*COMPILER, "-print-file-name=libstdc++.a").strip()
-    headers = [f"{SYSROOT}/usr/include/{each}" for each in COMPILED_IN[name]]
+def main(name, program, directory, *files):
+    standard_library = command_output(*COMPILER, "-print-file-name=libstdc++.a").strip()
+    headers = [f"{SYSROOT}/usr/include/{dependency}" for dependency in DEPENDENCY_HEADERS[name]]
     found = [*debian_packages([*files, standard_library, *headers])]
     if name == "config-center":
         found += [*crates(program), *npm_packages(), *documentation_packages()]
-    components = sorted({each.purl: each for each in found}.values(), key=lambda each: each.purl)
+    components = sorted(
+        {dependency.purl: dependency for dependency in found}.values(), key=lambda dependency: dependency.purl
+    )
     version = (ROOT / "VERSION").read_text().split()[0]
     product = Component(name, version, purl("generic", name, version), "Apache-2.0")
 
-    folder = pathlib.Path(folder)
-    folder.mkdir(parents=True)
-    (folder / "sbom.cdx.json").write_text(json.dumps(sbom(product, components), indent=1) + "\n")
-    (folder / "third-party.txt.gz").write_bytes(gzip.compress(notices(components).encode(), 6, mtime=0))
-    (folder / "status").write_text("".join(each.status for each in components))
+    directory = pathlib.Path(directory)
+    directory.mkdir(parents=True)
+    (directory / "sbom.cdx.json").write_text(json.dumps(build_sbom(product, components), indent=1) + "\n")
+    (directory / "third-party.txt.gz").write_bytes(gzip.compress(notices(components).encode(), 6, mtime=0))
+    (directory / "status").write_text("".join(dependency.status for dependency in components))
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks the documentation: every name in the pages for developers exists, every folder of src/ has a README, the table of
+"""Checks the documentation: every name in the pages for developers exists, every directory of src/ has a README, the table of
 layers is that of cmake/Layers.cmake, every relative link leads to a file and to a heading in it, docs/zh/X has the
 code and as many headings, items and rows as docs/X, Chinese sentences have full-width punctuation, the navigation
 of the site (docs/site) has every page, and no page, message or help has a retired word."""
@@ -17,19 +17,19 @@ from check_layers import read_layers
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 SRC = ROOT / "src"
-DOCS, CHINESE = ROOT / "docs", ROOT / "docs/zh"
-PRODUCT = ("src", "proto", "sql", "cmake")
-# The pages for developers, and the folders whose code has the names that they use.
-FOR_DEVELOPERS = {
-    ROOT / "docs/ARCHITECTURE.md": PRODUCT,
-    ROOT / "docs/developers/development.md": (*PRODUCT, "script", "tests", "console/src", "po"),
-    **dict.fromkeys(sorted(SRC.rglob("README.md")), PRODUCT),
+DOCS, CHINESE_DOCS = ROOT / "docs", ROOT / "docs/zh"
+PRODUCT_DIRS = ("src", "proto", "sql", "cmake")
+# The pages for developers, and the directories whose code has the names that they use.
+DEVELOPER_PAGES = {
+    ROOT / "docs/ARCHITECTURE.md": PRODUCT_DIRS,
+    ROOT / "docs/developers/development.md": (*PRODUCT_DIRS, "script", "tests", "console/src", "po"),
+    **dict.fromkeys(sorted(SRC.rglob("README.md")), PRODUCT_DIRS),
 }
-CODE = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po", ".toml")
-FILE_NAME = re.compile(rf"[\w.*/-]*({'|'.join(map(re.escape, CODE))}|\.md|\.json|\.toml|\.txt)")
+CODE_SUFFIXES = (".h", ".cc", ".rs", ".proto", ".sql", ".cmake", ".py", ".sh", ".ts", ".tsx", ".po", ".toml")
+FILE_NAME = re.compile(rf"[\w.*/-]*({'|'.join(map(re.escape, CODE_SUFFIXES))}|\.md|\.json|\.toml|\.txt)")
 STRING_OR_COMMENT = re.compile(r'("(?:[^"\\\n]|\\.)*")|//.*')
 # Retired words, and what replaces them: the table Words in docs/ARCHITECTURE.md.
-RETIRED = {
+RETIRED_TERMS = {
     r"[Cc]onfig keys?\b|配置键": "config, or its address",
     r"\bCONFIG_CENTER_KEY\b": "CONFIG_CENTER_TOKEN, or CONFIG_CENTER_CONFIG",
     # The names of 1.x may be quoted: /v1/seal, "sealed", X-Config-Values: sealed.
@@ -56,25 +56,25 @@ RETIRED = {
 
 
 @functools.cache
-def files_in(top):
+def list_files(root):
     found = []
-    for folder, folders, files in os.walk(top):
-        folders[:] = [name for name in folders if name not in ("build", "node_modules", "__pycache__", ".git")]
-        found += [pathlib.Path(folder, name) for name in files]
+    for directory, directories, files in os.walk(root):
+        directories[:] = [name for name in directories if name not in ("build", "node_modules", "__pycache__", ".git")]
+        found += [pathlib.Path(directory, name) for name in files]
     return found
 
 
 @functools.cache
-def code_of(file):
+def read_code(file):
     """Without the comments of C++, which may still have an old name."""
     text = file.read_text(errors="replace")
     return STRING_OR_COMMENT.sub(r"\1", text) if file.suffix in (".h", ".cc") else text
 
 
 @functools.cache
-def code_in(tops):
-    files = [file for top in tops for file in files_in(ROOT / top) if file.suffix in ("", *CODE)]
-    return [code_of(file) for file in files if not {"data", "corpus", "seeds"} & {*file.relative_to(ROOT).parts}]
+def read_sources(roots):
+    files = [file for root in roots for file in list_files(ROOT / root) if file.suffix in ("", *CODE_SUFFIXES)]
+    return [read_code(file) for file in files if not {"data", "corpus", "seeds"} & {*file.relative_to(ROOT).parts}]
 
 
 def has_word(code, word):
@@ -94,12 +94,12 @@ def has_name(code, name):
     return any(has_word(body, last) for body in bodies)
 
 
-def files_named(name, page):
-    """A path starts at the page, at src/ or at the root. A README names files in or below its folder by their names alone."""
+def find_files(name, page):
+    """A path starts at the page, at src/ or at the root. A README names files in or below its directory by their names alone."""
     found = [file for start in (page.parent, SRC, ROOT) for file in start.glob(name.rstrip("/"))]
     if found or "/" in name:
         return found
-    return [file for file in files_in(page.parent if page.is_relative_to(SRC) else ROOT) if file.match(name)]
+    return [file for file in list_files(page.parent if page.is_relative_to(SRC) else ROOT) if file.match(name)]
 
 
 def exists(name, page):
@@ -107,37 +107,37 @@ def exists(name, page):
     if re.fullmatch(r"\w+/\w+", name) and (ROOT / "tests" / f"{name.replace('/', '/test_')}.py").exists():
         return True
     first = name.split("/")[0]
-    if FILE_NAME.fullmatch(name) or ("/" in name and any((top / first).is_dir() for top in (page.parent, SRC, ROOT))):
-        return files_named(name, page)
-    settings = code_of(SRC / "server/node/settings/settings_table.cc")
+    if FILE_NAME.fullmatch(name) or ("/" in name and any((root / first).is_dir() for root in (page.parent, SRC, ROOT))):
+        return find_files(name, page)
+    settings = read_code(SRC / "server/node/settings/settings_table.cc")
     if re.fullmatch(r"\w+(\.\w+)+", name) and f'("{name.split(".")[0]}.' in settings:
         return f'("{name}"' in settings
     if any((start / name).exists() or (start / f"{name}.h").exists() for start in (page.parent, SRC, ROOT)):
         return True
-    return any(has_name(code, name) for code in code_in(FOR_DEVELOPERS[page]))
+    return any(has_name(code, name) for code in read_sources(DEVELOPER_PAGES[page]))
 
 
-def names_that_are_gone(page):
+def find_stale_names(page):
     """Checks `name`, `name(…)`, `file: name`, and the paths and `Scope::name` in longer code."""
-    for quoted in re.findall(r"`([^`\n]+)`", without_examples(page.read_text())):
+    for quoted in re.findall(r"`([^`\n]+)`", strip_code_blocks(page.read_text())):
         if in_file := re.fullmatch(r"(\S+\.\w+): ([\w:]+)", quoted):
-            if not any(has_name(code_of(file), in_file[2]) for file in files_named(in_file[1], page)):
+            if not any(has_name(read_code(file), in_file[2]) for file in find_files(in_file[1], page)):
                 yield f"there is no {in_file[2]} in {in_file[1]}"
             continue
-        whole = re.fullmatch(r"(?!/|-)([\w.*/:-]+)(<>)?(\(.*\))?", quoted)
+        full_match = re.fullmatch(r"(?!/|-)([\w.*/:-]+)(<>)?(\(.*\))?", quoted)
         parts = re.findall(r"\w+(?:::\w+)+|(?<![\w/])(?:src|script|tests|docs)/[\w./-]+", quoted)
-        for name in dict.fromkeys([whole[1], *parts] if whole else parts):
+        for name in dict.fromkeys([full_match[1], *parts] if full_match else parts):
             if not name.startswith("build/") and not exists(name, page):
                 yield f"there is no {name}"
 
 
-def folders_without_readme():
-    folders = {folder for file in files_in(SRC) for folder in file.parents if folder.is_relative_to(SRC)}
-    return sorted(folder.relative_to(ROOT) for folder in folders if not (folder / "README.md").exists())
+def find_missing_readmes():
+    directories = {directory for file in list_files(SRC) for directory in file.parents if directory.is_relative_to(SRC)}
+    return sorted(directory.relative_to(ROOT) for directory in directories if not (directory / "README.md").exists())
 
 
-def differences_of_layers(page):
-    """Its table has a row for each folder of src/, from the top: its libraries, and the folders that they may use."""
+def check_layer_table(page):
+    """Its table has a row for each directory of src/, from the top: its libraries, and the directories that they may use."""
     allowed, _ = read_layers()
     groups = list(dict.fromkeys(library.split("/")[0] for library in allowed))
     expected = []
@@ -149,74 +149,80 @@ def differences_of_layers(page):
     section = page.read_text().partition("\n## Layers\n")[2].partition("\n## ")[0]
     rows = re.findall(r"^\| `(\w+)` \| ?(.*?) \|.*\| ?(.*?) \|$", section, re.M)
     if rows != expected:
-        wrong = [" | ".join(row) for row in expected if row not in rows] or [", ".join(reversed(groups))]
-        yield f"the table of layers is not that of cmake/Layers.cmake, which has: {'; '.join(wrong)}"
+        mismatches = [" | ".join(row) for row in expected if row not in rows] or [", ".join(reversed(groups))]
+        yield f"the table of layers is not that of cmake/Layers.cmake, which has: {'; '.join(mismatches)}"
 
 
-def without_examples(text):
+def strip_code_blocks(text):
     return re.sub(r"^```.*?^```$", "", text, flags=re.S | re.M)
 
 
 @functools.cache
-def anchors_of(page):
+def page_anchors(page):
     """As Git hosts name the headings of a page; the site does the same."""
-    headings = re.findall(r"^#+ (.+)$", without_examples(page.read_text()), re.M)
+    headings = re.findall(r"^#+ (.+)$", strip_code_blocks(page.read_text()), re.M)
     headings = [re.sub(r"\]\([^)]*\)", "", heading) for heading in headings]
     return {re.sub(r"[^\w\- ]", "", heading.lower()).strip().replace(" ", "-") for heading in headings}
 
 
-def links_that_are_broken(page):
-    for target in re.findall(r"\]\(([^)\s]+)\)", without_examples(page.read_text())):
+def find_broken_links(page):
+    for target in re.findall(r"\]\(([^)\s]+)\)", strip_code_blocks(page.read_text())):
         if "://" in target:
             continue
         path, _, anchor = urllib.parse.unquote(target).partition("#")
         file = page.parent / path if path else page
         if not file.exists():
             yield f"there is no {path}"
-        elif anchor and file.suffix == ".md" and anchor not in anchors_of(file.resolve()):
+        elif anchor and file.suffix == ".md" and anchor not in page_anchors(file.resolve()):
             yield f"{path or 'it'} has no heading #{anchor}"
 
 
-def half_width_punctuation(page):
+def find_half_width_punctuation(page):
     transcript = r"(?m:^    \$ .*\n(    .*\n)*)"  # a command and its output, as the program prints it
-    text = re.sub(transcript + r"|`[^`\n]+`|(?<=\])\([^)\s]+\)|!(?=\[)", "", without_examples(page.read_text()))
+    text = re.sub(transcript + r"|`[^`\n]+`|(?<=\])\([^)\s]+\)|!(?=\[)", "", strip_code_blocks(page.read_text()))
     for found in re.finditer(r"[\u3400-\u9fff][\]*]*[,;:!?()]|[,;:!?()][\[*]*[\u3400-\u9fff]", text):
-        around = text[max(0, found.start() - 10) : found.end() + 10].replace("\n", " ")
-        yield f"half-width punctuation in a Chinese sentence: …{around}…"
+        excerpt = text[max(0, found.start() - 10) : found.end() + 10].replace("\n", " ")
+        yield f"half-width punctuation in a Chinese sentence: …{excerpt}…"
 
 
-def pages_that_the_site_lacks():
+def find_unlisted_pages():
     navigation = tomllib.loads((ROOT / "docs/site/navigation.toml").read_text())
-    there = {page for section in navigation["section"] for page in section["pages"]}
+    listed_pages = {page for section in navigation["section"] for page in section["pages"]}
     for page in DOCS.rglob("*.md"):
         path = page.relative_to(ROOT)
-        if not page.is_relative_to(CHINESE) and page.name != "README.md" and not {str(path), str(path.parent)} & there:
+        if (
+            not page.is_relative_to(CHINESE_DOCS)
+            and page.name != "README.md"
+            and not {str(path), str(path.parent)} & listed_pages
+        ):
             yield f"{path} is in no section of the site"
 
 
-def differences_of_translation(page, translation):
+def check_translation(page, translation):
     """The same examples, the same code in the text, as many headings, items and rows."""
     texts = [path.read_text() for path in (page, translation)]
     blocks = [re.findall(r"^```.*?^```$", text, re.S | re.M) for text in texts]
     if blocks[0] != blocks[1]:
         yield f"its examples are not those of {page.name}"
-    prose = [without_examples(text) for text in texts]
+    prose = [strip_code_blocks(text) for text in texts]
     spans = [collections.Counter(re.findall(r"`[^`\n]+`", text)) for text in prose]
     for span in spans[0] - spans[1]:
         yield f"{page.name} says {span}, and it does not, or not as often"
     for span in spans[1] - spans[0]:
         yield f"it says {span}, and {page.name} does not, or not as often"
-    for what, pattern in (("headings", r"^#+ "), ("items", r"^\* "), ("rows", r"^\|")):
+    for detail, pattern in (("headings", r"^#+ "), ("items", r"^\* "), ("rows", r"^\|")):
         counts = [len(re.findall(pattern, text, re.M)) for text in prose]
         if counts[0] != counts[1]:
-            yield f"it has {counts[1]} {what}, {page.name} has {counts[0]}"
+            yield f"it has {counts[1]} {detail}, {page.name} has {counts[0]}"
 
 
-def texts_for_users():
+def user_facing_texts():
     """Each file with its text: pages, errors, the console's texts, and the catalog, which has all help of the command line."""
-    folders = [top / name for top in (DOCS, CHINESE) for name in ("users", "operators", "reference", "runbooks")]
+    directories = [
+        root / name for root in (DOCS, CHINESE_DOCS) for name in ("users", "operators", "reference", "runbooks")
+    ]
     readmes = [*ROOT.glob("README*.md"), *ROOT.glob("clients/*/README*.md")]
-    pages = [*readmes, *(page for folder in folders for page in folder.glob("*.md"))]
+    pages = [*readmes, *(page for directory in directories for page in directory.glob("*.md"))]
     for file in [*pages, *SRC.rglob("errors.toml"), *ROOT.glob("console/src/**/*[tT]exts.ts"), *ROOT.glob("po/*.po")]:
         yield file, file.read_text().replace('"\n"', "")  # the catalog wraps long texts
     # Small components and notifications have their texts among the code. Only the Chinese ones can be told from it.
@@ -225,36 +231,34 @@ def texts_for_users():
             yield file, " ".join(re.findall(r"[\u3400-\u9fff]+", file.read_text()))
 
 
-def retired_words(text):
-    for pattern, instead in RETIRED.items():
+def find_retired_terms(text):
+    for pattern, replacement in RETIRED_TERMS.items():
         for found in re.finditer(pattern, text):
-            yield f'it says "{found[0]}"; write: {instead}'
+            yield f'it says "{found[0]}"; write: {replacement}'
 
 
 def main():
     pages = [page for page in ROOT.rglob("*.md") if not {"build", "node_modules"} & {*page.relative_to(ROOT).parts}]
-    complaints = [f"{page.relative_to(ROOT)}: {what}" for page in FOR_DEVELOPERS for what in names_that_are_gone(page)]
-    complaints += [f"{folder}: it has no README.md" for folder in folders_without_readme()]
-    complaints += [f"docs/ARCHITECTURE.md: {what}" for what in differences_of_layers(ROOT / "docs/ARCHITECTURE.md")]
-    complaints += [f"{page.relative_to(ROOT)}: {what}" for page in pages for what in links_that_are_broken(page)]
-    complaints += [f"docs/site/navigation.toml: {what}" for what in pages_that_the_site_lacks()]
-    complaints += [
-        f"{page.relative_to(ROOT)}: {what}"
+    problems = [f"{page.relative_to(ROOT)}: {detail}" for page in DEVELOPER_PAGES for detail in find_stale_names(page)]
+    problems += [f"{directory}: it has no README.md" for directory in find_missing_readmes()]
+    problems += [f"docs/ARCHITECTURE.md: {detail}" for detail in check_layer_table(ROOT / "docs/ARCHITECTURE.md")]
+    problems += [f"{page.relative_to(ROOT)}: {detail}" for page in pages for detail in find_broken_links(page)]
+    problems += [f"docs/site/navigation.toml: {detail}" for detail in find_unlisted_pages()]
+    problems += [
+        f"{page.relative_to(ROOT)}: {detail}"
         for page in pages
-        if page.is_relative_to(CHINESE) or page.name.endswith(".zh-CN.md")
-        for what in half_width_punctuation(page)
+        if page.is_relative_to(CHINESE_DOCS) or page.name.endswith(".zh-CN.md")
+        for detail in find_half_width_punctuation(page)
     ]
-    for file, text in texts_for_users():
-        complaints += [f"{file.relative_to(ROOT)}: {what}" for what in retired_words(text)]
-    for translation in CHINESE.rglob("*.md"):
-        page = DOCS / translation.relative_to(CHINESE)
-        complaints += [
-            f"{translation.relative_to(ROOT)}: {what}" for what in differences_of_translation(page, translation)
-        ]
-    for complaint in complaints:
-        print(complaint)
-    print(f"{len(pages)} pages, {len(complaints)} complaints")
-    return 1 if complaints or len(pages) < 5 else 0
+    for file, text in user_facing_texts():
+        problems += [f"{file.relative_to(ROOT)}: {detail}" for detail in find_retired_terms(text)]
+    for translation in CHINESE_DOCS.rglob("*.md"):
+        page = DOCS / translation.relative_to(CHINESE_DOCS)
+        problems += [f"{translation.relative_to(ROOT)}: {detail}" for detail in check_translation(page, translation)]
+    for problem in problems:
+        print(problem)
+    print(f"{len(pages)} pages, {len(problems)} complaints")
+    return 1 if problems or len(pages) < 5 else 0
 
 
 if __name__ == "__main__":

@@ -11,33 +11,35 @@ import subprocess
 import sys
 
 # What the output of readelf must contain.
-OF_EACH_PROGRAM = {
+PROGRAM_PROTECTIONS = {
     "position-independent code (PIE)": r"\(FLAGS_1\).* PIE",
     "read-only relocations (RELRO)": r"GNU_RELRO",
     "binding at the start (-z now)": r"\(FLAGS\).* BIND_NOW",
     "a stack that is not executable": r"GNU_STACK.* RW  ",
 }
-OF_EACH_LIBRARY = {
+LIBRARY_PROTECTIONS = {
     "the stack protector": r"UND __stack_chk_fail",
     "the checks of libstdc++": r"UND \S*__glibcxx_assert_fail",
 }
 # The compiler removes a check that cannot fail, so most files have none.
-OF_ANY_LIBRARY = {"fortified calls": r"UND __(mem|str)\w+_chk"}
+ANY_LIBRARY_PROTECTIONS = {"fortified calls": r"UND __(mem|str)\w+_chk"}
 
 
-def missing(protections, files, *options):
+def find_missing_protections(protections, files, *options):
     text = subprocess.run(["readelf", "--wide", *options, *files], capture_output=True, text=True, check=True).stdout
-    return [f"{', '.join(files)}: lacks {name}" for name, sign in protections.items() if not re.search(sign, text)]
+    return [
+        f"{', '.join(files)}: lacks {name}" for name, pattern in protections.items() if not re.search(pattern, text)
+    ]
 
 
 def main(files):
     libraries = [file for file in files if file.endswith(".a")]
-    problems = missing(OF_ANY_LIBRARY, libraries, "--syms") if libraries else []
+    problems = find_missing_protections(ANY_LIBRARY_PROTECTIONS, libraries, "--syms") if libraries else []
     for file in files:
         if file in libraries:
-            problems += missing(OF_EACH_LIBRARY, [file], "--syms")
+            problems += find_missing_protections(LIBRARY_PROTECTIONS, [file], "--syms")
         else:
-            problems += missing(OF_EACH_PROGRAM, [file], "--dynamic", "--segments")
+            problems += find_missing_protections(PROGRAM_PROTECTIONS, [file], "--dynamic", "--segments")
     return "\n".join(problems) or None
 
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Checks every #include under src/ against cmake/Layers.cmake: which folder may include which, and that third-party
-headers are included only by the folders that own them, also indirectly. Also checks that no code detaches a coroutine,
+"""Checks every #include under src/ against cmake/Layers.cmake: which directory may include which, and that third-party
+headers are included only by the directories that own them, also indirectly. Also checks that no code detaches a coroutine,
 that only base/ reads the system's clock, that secrets are opened for a caller, that errors have reasons and all reasons
 are used, and that files named in comments exist."""
 
@@ -12,7 +12,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 NAMED_FILE = re.compile(r"(?<![\w./-])[\w/]+\.(?:h|cc)\b")
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 # The only allowed way for each purpose: pattern, where it is allowed, what to use instead.
-ONE_WAY = [
+BANNED_APIS = [
     (re.compile(r"\basio::detached\b"), (), "TaskGroup::spawn (base/async/task.h)"),
     (re.compile(r"system_clock::now|\btime\(nullptr\)|gettimeofday"), ("src/base/",), "Clock (base/clock.h)"),
     (re.compile(r"\bstd::regex\b"), (), "plain parsing"),
@@ -25,8 +25,8 @@ ONE_WAY = [
 
 # Services and protocols open secrets for a caller. These files may get at them in another way, for these reasons.
 UNGUARDED = re.compile(r"unchecked_bytes\(|encryption::decrypt_(draft|values)\(|keyring_?(\.|->)decrypt\(")
-SERVES_CALLERS = ("src/server/service/", "src/server/api/")
-MAY_BE_UNGUARDED = (
+CALLER_FACING_DIRS = ("src/server/service/", "src/server/api/")
+UNGUARDED_ALLOWLIST = (
     "src/server/service/secrets/",
     "src/server/service/reads/flat_config_cache.cc",  # parses for all callers; get() opens for each
     "src/server/service/history/explain.cc",  # one value, after try_reveal()
@@ -38,72 +38,72 @@ MAY_BE_UNGUARDED = (
 
 # An error with a sentence of its own would stay English. The command line translates its own, clients of other
 # protocols show no Chinese, and the rest is for tests.
-FINISHED_SENTENCE = re.compile(r'\bfail\(\s*Code::(?!internal)\w+,\s*(?:fmt::format\(\s*)?R?"[^"]*[a-z] [a-z]')
+INLINE_MESSAGE = re.compile(r'\bfail\(\s*Code::(?!internal)\w+,\s*(?:fmt::format\(\s*)?R?"[^"]*[a-z] [a-z]')
 PROTOCOLS = "|".join(re.findall(r"&(\w+)::kProtocol", (ROOT / "src/server/api/protocol.cc").read_text()))
-OWN_SENTENCES = re.compile(rf"^src/cli/|/api/({PROTOCOLS})/|/simulation/|_test\.|[/_]test_|fixture|/fake_")
+INLINE_MESSAGE_ALLOWLIST = re.compile(rf"^src/cli/|/api/({PROTOCOLS})/|/simulation/|_test\.|[/_]test_|fixture|/fake_")
 
 
 def read_layers():
     """By the path of each library below src/: those that it may use. By prefix of a header: those that may include it."""
     text = (ROOT / "cmake/Layers.cmake").read_text()
     values = dict(re.findall(r'^set\((\w+) ?"?([^")]*)"?\)', text, re.M))
-    folders = {folder.split("/")[-1]: folder for folder in values["CC_FOLDERS"].split()}
+    directories = {directory.split("/")[-1]: directory for directory in values["CC_LIBRARY_DIRS"].split()}
     allowed, owners = {}, {}
-    for name, folder in folders.items():
-        allowed[folder] = {folders[used] for used in values[f"CC_LAYER_{name}"].split()} | {folder}
+    for name, directory in directories.items():
+        allowed[directory] = {directories[used] for used in values[f"CC_LAYER_{name}"].split()} | {directory}
         for prefix in values.get(f"CC_EXTERNAL_{name}", "").split():
-            owners.setdefault(prefix, set()).add(folder)
+            owners.setdefault(prefix, set()).add(directory)
     return allowed, owners
 
 
-def library_of(name, folders):
-    """The innermost of the folders that has this file, which is named as in an #include. None: it is not ours."""
-    return max((folder for folder in folders if name.startswith(folder + "/")), key=len, default=None)
+def find_library(name, directories):
+    """The innermost of the directories that has this file, which is named as in an #include. None: it is not ours."""
+    return max((directory for directory in directories if name.startswith(directory + "/")), key=len, default=None)
 
 
-def includes_of(path):
+def parse_includes(path):
     for number, line in enumerate(path.read_text().splitlines(), 1):
         found = INCLUDE.match(line)
         if found:
             yield number, found.group(1)
 
 
-def missing_files_in_comments(path, files, folders):
-    """Without a folder, a name may be of any file in the same library."""
-    top = ROOT / "src" / library_of(path.relative_to(ROOT / "src").as_posix(), folders)
-    first_parts = {"src", *(part for folder in folders for part in folder.split("/"))}
+def find_stale_file_references(path, files, directories):
+    """Without a directory, a name may be of any file in the same library."""
+    library_dir = ROOT / "src" / find_library(path.relative_to(ROOT / "src").as_posix(), directories)
+    first_parts = {"src", *(part for directory in directories for part in directory.split("/"))}
     for number, line in enumerate(path.read_text().splitlines(), 1):
         comment = re.search(r"(?:^|\s)//(.*)", line)
         for name in NAMED_FILE.findall(comment.group(1)) if comment else ():
             first, slash, _ = name.partition("/")
             if not slash:
-                found = any(file.name == name and file.is_relative_to(top) for file in files)
+                found = any(file.name == name and file.is_relative_to(library_dir) for file in files)
             else:
-                found = any((folder / name).exists() for folder in (ROOT, ROOT / "src", path.parent))
+                found = any((directory / name).exists() for directory in (ROOT, ROOT / "src", path.parent))
             if not found and (not slash or first in first_parts):
                 yield number, name
 
 
-def headers_that_leak(files, owners):
+def find_leaking_headers(files, owners):
     """Our headers that include a restricted third-party header, and which one."""
-    ours = {path.relative_to(ROOT / "src").as_posix(): path for path in files if path.suffix == ".h"}
+    headers = {path.relative_to(ROOT / "src").as_posix(): path for path in files if path.suffix == ".h"}
     leaks = {}
-    grown = True
-    while grown:
-        grown = False
-        for name, path in ours.items():
+    changed = True
+    while changed:
+        changed = False
+        for name, path in headers.items():
             if name in leaks:
                 continue
-            for _, header in includes_of(path):
-                through = header if any(header.startswith(prefix) for prefix in owners) else leaks.get(header)
-                if through:
-                    leaks[name] = through
-                    grown = True
+            for _, header in parse_includes(path):
+                leaked = header if any(header.startswith(prefix) for prefix in owners) else leaks.get(header)
+                if leaked:
+                    leaks[name] = leaked
+                    changed = True
                     break
     return leaks
 
 
-def unused_reasons(files):
+def find_unused_reasons(files):
     """The reasons of each errors.toml that only tests use, or nothing. noun() finds its phrases by their English."""
     code = "".join(path.read_text() for path in files if not path.name.endswith("_test.cc"))
     types = set(re.findall(r"\berrors::(\w+)", code))
@@ -117,67 +117,67 @@ def unused_reasons(files):
                 yield path.relative_to(ROOT), reason
 
 
-def reasons_for_two_audiences():
+def find_client_specific_messages():
     """Sentences that address users of both the API and the command line, and the server's that mention a bare option."""
-    of_api = re.compile(r"API[:：]|\b(GET|PUT|POST|DELETE) /v1|\w=true")
+    api_usage = re.compile(r"API[:：]|\b(GET|PUT|POST|DELETE) /v1|\w=true")
     option = re.compile(r"--[a-z]")
     command = re.compile(r"config-center [a-z]")
     for path in sorted((ROOT / "src").rglob("errors.toml")):
         name = path.relative_to(ROOT).as_posix()
         is_sent = re.match(r"src/(model|contract|server/(service|api)|store/state(?!/sqlite))/", name)
         for reason, text in re.findall(r"^(\w+\.(?:en|zh)) = (.*)$", path.read_text(), re.M):
-            is_mixed = of_api.search(text) and (option.search(text) or command.search(text))
+            is_mixed = api_usage.search(text) and (option.search(text) or command.search(text))
             if is_mixed or (is_sent and option.search(text) and not command.search(text)):
                 yield name, reason
 
 
 def main():
     allowed, owners = read_layers()
-    complaints = []
+    problems = []
     files = sorted(path for path in (ROOT / "src").rglob("*") if path.suffix in (".h", ".cc"))
-    leaks = headers_that_leak(files, owners)
+    leaks = find_leaking_headers(files, owners)
     for path in files:
         name = path.relative_to(ROOT).as_posix()
-        folder = library_of(name.removeprefix("src/"), allowed)
+        directory = find_library(name.removeprefix("src/"), allowed)
         if path.parent == ROOT / "src":  # the programs
             continue
-        if folder is None:
-            complaints.append(f"{name}: its folder is not in cmake/Layers.cmake")
+        if directory is None:
+            problems.append(f"{name}: its folder is not in cmake/Layers.cmake")
             continue
         is_test = name.endswith("_test.cc")
         for number, line in enumerate(path.read_text().splitlines(), 1):
-            for pattern, places, instead in ONE_WAY:
-                if pattern.search(line) and not is_test and not name.startswith(places or ("\0",)):
-                    complaints.append(f"{name}:{number}: use {instead}")
-            if name.startswith(SERVES_CALLERS) and not is_test and not name.startswith(MAY_BE_UNGUARDED):
+            for pattern, allowed_dirs, replacement in BANNED_APIS:
+                if pattern.search(line) and not is_test and not name.startswith(allowed_dirs or ("\0",)):
+                    problems.append(f"{name}:{number}: use {replacement}")
+            if name.startswith(CALLER_FACING_DIRS) and not is_test and not name.startswith(UNGUARDED_ALLOWLIST):
                 if UNGUARDED.search(line):
-                    complaints.append(f"{name}:{number}: use src/server/service/secrets/secret_access.h")
-        if not OWN_SENTENCES.search(name):
-            for found in FINISHED_SENTENCE.finditer(path.read_text()):
+                    problems.append(f"{name}:{number}: use src/server/service/secrets/secret_access.h")
+        if not INLINE_MESSAGE_ALLOWLIST.search(name):
+            for found in INLINE_MESSAGE.finditer(path.read_text()):
                 number = found.string.count("\n", 0, found.start()) + 1
-                complaints.append(f"{name}:{number}: declare this error in an errors.toml: see src/base/error.h")
-        complaints += [
+                problems.append(f"{name}:{number}: declare this error in an errors.toml: see src/base/error.h")
+        problems += [
             f"{name}:{number}: the comment names {file}, which does not exist"
-            for number, file in missing_files_in_comments(path, files, allowed)
+            for number, file in find_stale_file_references(path, files, allowed)
         ]
-        for number, header in includes_of(path):
-            target = library_of(header, allowed)
-            if target and target not in allowed[folder]:
-                complaints.append(f"{name}:{number}: {folder} may not include {header}")
-            if target and target != folder and header in leaks:
-                complaints.append(f"{name}:{number}: {header} brings in <{leaks[header]}>, which stays in {target}")
-            for prefix, folders in owners.items():
-                if header.startswith(prefix) and folder not in folders:
-                    complaints.append(f"{name}:{number}: only {', '.join(sorted(folders))} may include <{header}>")
-    complaints += [f"{path}: no code uses {reason}: delete it" for path, reason in unused_reasons(files)]
-    complaints += [
+        for number, header in parse_includes(path):
+            target = find_library(header, allowed)
+            if target and target not in allowed[directory]:
+                problems.append(f"{name}:{number}: {directory} may not include {header}")
+            if target and target != directory and header in leaks:
+                problems.append(f"{name}:{number}: {header} brings in <{leaks[header]}>, which stays in {target}")
+            for prefix, directories in owners.items():
+                if header.startswith(prefix) and directory not in directories:
+                    problems.append(f"{name}:{number}: only {', '.join(sorted(directories))} may include <{header}>")
+    problems += [f"{path}: no code uses {reason}: delete it" for path, reason in find_unused_reasons(files)]
+    problems += [
         f"{path}: {reason} must suit every client: options belong in src/cli/option_advice.cc"
-        for path, reason in reasons_for_two_audiences()
+        for path, reason in find_client_specific_messages()
     ]
-    for complaint in complaints:
-        print(complaint)
-    print(f"{len(files)} files, {len(complaints)} complaints")
-    return 1 if complaints or len(files) < 10 else 0
+    for problem in problems:
+        print(problem)
+    print(f"{len(files)} files, {len(problems)} complaints")
+    return 1 if problems or len(files) < 10 else 0
 
 
 if __name__ == "__main__":

@@ -2,7 +2,7 @@
 """Runs clang-tidy on the sources of the program. Tests are not checked.
 
   script/tidy.py FILE...   these files
-  script/tidy.py           all files, in the groups of cmake/Together.cmake
+  script/tidy.py           all files, in the groups of cmake/Unity.cmake
 
 Groups are faster, because clang-tidy reads the headers of libraries once for all their files. But only a single file
 shows missing includes and unused using declarations.
@@ -19,7 +19,7 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 
 
-def includers_of(root):
+def find_includers(root):
     """For each header, the files that include it directly."""
     includers = {}
     for file in sorted([*root.glob("src/**/*.cc"), *root.glob("src/**/*.h")]):
@@ -28,10 +28,10 @@ def includers_of(root):
     return includers
 
 
-def units_for(root, files, units):
+def select_units(root, files, units):
     """The units by which clang-tidy sees the files, in their order. For a header, that is its own .cc file, or else the
     nearest one that includes it."""
-    includers = includers_of(root)
+    includers = find_includers(root)
     found = []
     for file in dict.fromkeys(files):
         candidates = [file]
@@ -39,61 +39,61 @@ def units_for(root, files, units):
             if candidate in units:
                 found.append(candidate)
                 break
-            own = candidate.removesuffix(".h") + ".cc"
-            nearest = sorted(includers.get(candidate, []), key=lambda includer: includer != own)
+            source = candidate.removesuffix(".h") + ".cc"
+            nearest = sorted(includers.get(candidate, []), key=lambda includer: includer != source)
             candidates += [includer for includer in nearest if includer not in candidates]
     return list(dict.fromkeys(found))
 
 
-def configure(folder, *options):
+def configure(build_dir, *options):
     """Creates the compile commands and the generated headers. Returns the files that are compiled, and the programs'
     main files."""
-    subprocess.run(["cmake", "--preset", "lint", "-B", folder, *options], stdout=subprocess.DEVNULL, check=True)
-    subprocess.run(["cmake", "--build", folder, "--target", "generated"], stdout=subprocess.DEVNULL, check=True)
-    commands = json.loads((ROOT / folder / "compile_commands.json").read_text())
+    subprocess.run(["cmake", "--preset", "lint", "-B", build_dir, *options], stdout=subprocess.DEVNULL, check=True)
+    subprocess.run(["cmake", "--build", build_dir, "--target", "generated"], stdout=subprocess.DEVNULL, check=True)
+    commands = json.loads((ROOT / build_dir / "compile_commands.json").read_text())
     compiled = {os.path.relpath(os.path.realpath(command["file"]), ROOT) for command in commands}
     return compiled | {f"src/{main.name}" for main in ROOT.glob("src/*.cc")}
 
 
-def tidy(folder, files, *options):
+def tidy(build_dir, files, *options):
     """Prints the findings, and returns whether there are none."""
     # As for the compiler: cmake/ccache_launcher.
-    faster = {"LD_PRELOAD": "libjemalloc.so.2", "MALLOC_CONF": "thp:always,metadata_thp:always,dirty_decay_ms:-1"}
+    malloc_env = {"LD_PRELOAD": "libjemalloc.so.2", "MALLOC_CONF": "thp:always,metadata_thp:always,dirty_decay_ms:-1"}
 
     def check(file):
-        command = ["clang-tidy-19", "--quiet", "-p", folder, *options, file]
-        done = subprocess.run(command, env=os.environ | faster, capture_output=True, text=True)
-        if done.returncode != 0:
-            print(done.stdout + done.stderr, end="", flush=True)
-        return done.returncode == 0
+        command = ["clang-tidy-19", "--quiet", "-p", build_dir, *options, file]
+        result = subprocess.run(command, env=os.environ | malloc_env, capture_output=True, text=True)
+        if result.returncode != 0:
+            print(result.stdout + result.stderr, end="", flush=True)
+        return result.returncode == 0
 
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         return all(list(pool.map(check, files)))
 
 
 def main(arguments):
-    named = [os.path.relpath(os.path.realpath(argument), ROOT) for argument in arguments]
+    requested = [os.path.relpath(os.path.realpath(argument), ROOT) for argument in arguments]
     os.chdir(ROOT)
     subprocess.run(["script/bootstrap", "tidy"], check=True)
     if not arguments:
-        folder = "build/lint-together"
-        compiled = configure(folder, "-DCC_TOGETHER=80")
+        build_dir = "build/lint-unity"
+        compiled = configure(build_dir, "-DCC_UNITY_BATCH_SIZE=80")
         # Not the generated sources, and not the group of config-center-agent, which repeats files of other groups.
-        files = sorted(file for file in compiled if re.match(rf"src/|{folder}/src/.*/together/", file))
-        what = f"all files, in {len(files)} groups"
+        files = sorted(file for file in compiled if re.match(rf"src/|{build_dir}/src/.*/unity/", file))
+        description = f"all files, in {len(files)} groups"
         # A group includes .cc files. The second check only looks at the group's own lines.
         options = ["--checks=-bugprone-suspicious-include,-misc-unused-using-decls"]
     else:
-        folder, options = "build/lint", []
-        units = {file for file in configure(folder) if file.startswith("src/")}
-        if unknown := [file for file in named if not units_for(ROOT, [file], units)]:
+        build_dir, options = "build/lint", []
+        units = {file for file in configure(build_dir) if file.startswith("src/")}
+        if unknown := [file for file in requested if not select_units(ROOT, [file], units)]:
             sys.exit(f"script/tidy.py: {unknown[0]} is not a source of the program\n\n{__doc__}")
-        files = units_for(ROOT, named, units)
-        what = ", ".join(files)
+        files = select_units(ROOT, requested, units)
+        description = ", ".join(files)
     if not files:
         sys.exit("script/tidy.py: found no file to check")
-    is_clean = tidy(folder, files, *options)
-    print(f"clang-tidy checked {what}: {'no findings' if is_clean else 'see the findings above'}")
+    is_clean = tidy(build_dir, files, *options)
+    print(f"clang-tidy checked {description}: {'no findings' if is_clean else 'see the findings above'}")
     return 0 if is_clean else 1
 
 

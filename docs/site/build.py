@@ -20,9 +20,9 @@ import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LANGUAGES = {"en": "", "zh": "zh/"}
-NAMES = {"en": "config-center", "zh": "config-center 配置中心"}
+SITE_NAMES = {"en": "config-center", "zh": "config-center 配置中心"}
 # Texts of the search, which the theme has only in English, as they are in its script.
-SEARCH = {
+SEARCH_TRANSLATIONS = {
     '"result":"results"': '"个结果":"个结果"',
     '"No results"': '"没有结果"',
     '"Loading search\\u2026"': '"正在加载搜索…"',
@@ -37,7 +37,7 @@ SEARCH = {
 LINK = re.compile(r"(!?)\[((?:[^\]\[]|\[[^\]]*\])*)\]\(([^)\s]+)\)")
 
 
-def translation_of(page):
+def translation_path(page):
     return page.replace("docs/", "docs/zh/", 1) if page.startswith("docs/") else page.replace(".md", ".zh-CN.md")
 
 
@@ -46,21 +46,21 @@ class Site:
 
     def __init__(self, navigation):
         self.sections = navigation["section"]
-        self.folders = navigation["folders"]
+        self.directories = navigation["directories"]
         self.search_weights = navigation["search_weights"]
         # "docs/zh/reference/api.md" → "zh/api.html", "docs/runbooks/HostDown.md" → "runbooks.html#hostdown"
-        self.places = {}
+        self.urls = {}
         for page in (page for section in self.sections for page in section["pages"]):
-            if page in self.folders:
+            if page in self.directories:
                 for file in sorted((ROOT / page).glob("*.md")):
-                    self.places[f"{page}/{file.name}"] = f"{self.name(page)}.html#{slug(title_of(file.read_text()))}"
-                self.places[page] = f"{self.name(page)}.html"
+                    self.urls[f"{page}/{file.name}"] = f"{self.name(page)}.html#{slug(page_title(file.read_text()))}"
+                self.urls[page] = f"{self.name(page)}.html"
                 continue
-            if f"{self.name(page)}.html" in self.places.values():
+            if f"{self.name(page)}.html" in self.urls.values():
                 sys.exit(f"{page}: another page has this name, and the site has no folders")
-            self.places[page] = f"{self.name(page)}.html"
-            if (ROOT / translation_of(page)).exists():
-                self.places[translation_of(page)] = f"zh/{self.name(page)}.html"
+            self.urls[page] = f"{self.name(page)}.html"
+            if (ROOT / translation_path(page)).exists():
+                self.urls[translation_path(page)] = f"zh/{self.name(page)}.html"
 
     @staticmethod
     def name(page):
@@ -68,15 +68,17 @@ class Site:
         return (path.parent.name or "index") if path.name == "README.md" else path.stem.lower()
 
     def pages(self, language):
-        """Of each section: its title, and for each page the name on the site and its file, or folder, in the repository."""
+        """Of each section: its title, and for each page the name on the site and its file, or directory, in the repository."""
         for section in self.sections:
-            files = [(self.name(page), page if language == "en" else translation_of(page)) for page in section["pages"]]
-            files = [(name, file) for name, file in files if file in self.places]
+            files = [
+                (self.name(page), page if language == "en" else translation_path(page)) for page in section["pages"]
+            ]
+            files = [(name, file) for name, file in files if file in self.urls]
             if files:
                 yield section[language], files
 
 
-def title_of(text):
+def page_title(text):
     return re.search(r"^# (.+)$", text, re.M).group(1)
 
 
@@ -85,55 +87,55 @@ def slug(heading):
     return re.sub(r"[^\w\- ]", "", heading.lower()).strip().replace(" ", "-")
 
 
-def outside_examples(change, text):
+def map_prose(transform, text):
     parts = re.split(r"(^```.*?^```$)", text, flags=re.S | re.M)
-    return "".join(part if i % 2 else change(part) for i, part in enumerate(parts))
+    return "".join(part if i % 2 else transform(part) for i, part in enumerate(parts))
 
 
-def with_links_of_the_site(site, text, file, at):
-    """`at` is the page's own address, "zh/api.html"."""
+def rewrite_links(site, text, file, page_url):
+    """`page_url` is the page's own address, "zh/api.html"."""
 
-    def change(found):
-        picture, words, target = found.groups()
+    def transform(match):
+        is_image, label, target = match.groups()
         if "://" in target or target.startswith(("#", "mailto:")):
-            return found.group(0)
+            return match.group(0)
         path, _, anchor = target.partition("#")
         path = os.path.normpath(os.path.join(os.path.dirname(file), urllib.parse.unquote(path)))
-        if picture:
-            return f"![{words}](images/{os.path.basename(path)})"
-        place = site.places.get(path)
-        if place is None:
-            return words
+        if is_image:
+            return f"![{label}](images/{os.path.basename(path)})"
+        url = site.urls.get(path)
+        if url is None:
+            return label
         if anchor:
-            place = place.partition("#")[0] + "#" + anchor
-        return f"[{words}]({os.path.relpath(place, os.path.dirname(at))})"
+            url = url.partition("#")[0] + "#" + anchor
+        return f"[{label}]({os.path.relpath(url, os.path.dirname(page_url))})"
 
-    return outside_examples(lambda part: LINK.sub(change, part), text)
+    return map_prose(lambda part: LINK.sub(transform, part), text)
 
 
-def text_of(site, file, at):
+def render_page(site, file, page_url):
     path = ROOT / file
     if path.is_dir():  # one page, a section for each file
-        parts = [f"# {site.folders[file]}\n"]
+        parts = [f"# {site.directories[file]}\n"]
         for page in sorted(path.glob("*.md")):
-            text = outside_examples(
+            text = map_prose(
                 lambda part: re.sub(r"^# ", "## ", re.sub(r"^## ", "#### ", part, flags=re.M), flags=re.M),
                 page.read_text(),
             )
-            parts.append(with_links_of_the_site(site, text, f"{file}/{page.name}", at))
+            parts.append(rewrite_links(site, text, f"{file}/{page.name}", page_url))
         return "\n".join(parts)
     # The header of the site leads to the other language.
     text = re.sub(r"^\[(?:中文|English)\]\([^)]*\)\n+", "", path.read_text(), flags=re.M)
-    return with_links_of_the_site(site, text, file, at)
+    return rewrite_links(site, text, file, page_url)
 
 
-def settings_of(site, language):
+def build_site_config(site, language):
     def palette(scheme, media, icon, name):
         return {"scheme": scheme, "media": media, "primary": "indigo", "toggle": {"icon": icon, "name": name}}
 
-    words = {"en": ("Follow the system", "Light", "Dark"), "zh": ("跟随系统", "浅色", "深色")}[language]
+    labels = {"en": ("Follow the system", "Light", "Dark"), "zh": ("跟随系统", "浅色", "深色")}[language]
     return {
-        "site_name": NAMES[language],
+        "site_name": SITE_NAMES[language],
         "docs_dir": "pages",
         "site_dir": "site",
         "use_directory_urls": False,
@@ -152,12 +154,12 @@ def settings_of(site, language):
                 "content.code.copy",
             ],
             "palette": [
-                palette("default", "(prefers-color-scheme)", "lucide/sun-moon", words[0]),
-                palette("default", "(prefers-color-scheme: light)", "lucide/sun", words[1]),
-                palette("slate", "(prefers-color-scheme: dark)", "lucide/moon", words[2]),
+                palette("default", "(prefers-color-scheme)", "lucide/sun-moon", labels[0]),
+                palette("default", "(prefers-color-scheme: light)", "lucide/sun", labels[1]),
+                palette("slate", "(prefers-color-scheme: dark)", "lucide/moon", labels[2]),
             ],
         },
-        # finish() replaces the links.
+        # postprocess_page() replaces the links.
         "extra": {
             "alternate": [
                 {"name": "English", "link": "@en@", "lang": "en"},
@@ -182,91 +184,95 @@ def settings_of(site, language):
     }
 
 
-def replace_script(folder, file, script):
+def replace_script(directory, file, script):
     """Browsers keep a script forever, so another content needs another name."""
     name = f"{file.name.partition('.')[0]}.{hashlib.sha256(script.encode()).hexdigest()[:8]}.js"
     file.with_name(name).write_text(script)
-    for page in folder.glob("*.html"):
+    for page in directory.glob("*.html"):
         page.write_text(page.read_text().replace(file.name, name))
 
 
-def translate_search(folder):
-    bundle = next(folder.glob("assets/javascripts/bundle.*.js"))
+def translate_search(directory):
+    bundle = next(directory.glob("assets/javascripts/bundle.*.js"))
     script = bundle.read_text()
-    for english, chinese in SEARCH.items():
+    for english, chinese in SEARCH_TRANSLATIONS.items():
         if english not in script:
-            sys.exit(f"docs/site/build.py: the script of the theme has no {english}: correct SEARCH")
+            sys.exit(f"docs/site/build.py: the script of the theme has no {english}: correct SEARCH_TRANSLATIONS")
         script = script.replace(english, chinese)
-    replace_script(folder, bundle, script)
+    replace_script(directory, bundle, script)
 
 
-def prepare_search(site, folder):
-    """Installs search.js, and gives each section of the index its page and its weight. A file of a folder is one result,
+def prepare_search(site, directory):
+    """Installs search.js, and gives each section of the index its page and its weight. A file of a directory is one result,
     so that it has the name of its alert or decision, not a heading that all of them have."""
-    worker = next(folder.glob("assets/javascripts/workers/search.*.js"))
-    replace_script(folder, worker, (ROOT / "docs/site/search.js").read_text())
+    worker = next(directory.glob("assets/javascripts/workers/search.*.js"))
+    replace_script(directory, worker, (ROOT / "docs/site/search.js").read_text())
 
     weights = {site.name(page): weight for page, weight in site.search_weights.items()}
-    folders = {site.name(page) for page in site.folders}
-    index = json.loads((folder / "search.json").read_text())
+    directories = {site.name(page) for page in site.directories}
+    index = json.loads((directory / "search.json").read_text())
     sections = []
     for section in index["items"]:
         page = section["location"].partition(".html")[0]
-        if page in folders and section["level"] > 2:
+        if page in directories and section["level"] > 2:
             sections[-1]["text"] += section["text"]
         else:
             sections.append(section | {"page": page, "weight": weights.get(page, 1)})
-    (folder / "search.json").write_text(json.dumps(index | {"items": sections}, ensure_ascii=False))
+    (directory / "search.json").write_text(json.dumps(index | {"items": sections}, ensure_ascii=False))
 
 
 def generate(site, language, work):
-    folder = work / language
-    shutil.rmtree(folder, ignore_errors=True)
-    (folder / "pages").mkdir(parents=True)
+    directory = work / language
+    shutil.rmtree(directory, ignore_errors=True)
+    (directory / "pages").mkdir(parents=True)
     for _, files in site.pages(language):
         for name, file in files:
-            (folder / "pages" / f"{name}.md").write_text(text_of(site, file, f"{LANGUAGES[language]}{name}.html"))
+            (directory / "pages" / f"{name}.md").write_text(
+                render_page(site, file, f"{LANGUAGES[language]}{name}.html")
+            )
     # JSON is YAML.
-    (folder / "mkdocs.yml").write_text(json.dumps(settings_of(site, language), ensure_ascii=False, indent=1))
+    (directory / "mkdocs.yml").write_text(json.dumps(build_site_config(site, language), ensure_ascii=False, indent=1))
     subprocess.run(
-        [sys.executable, "-m", "zensical", "build", "--strict", "--config-file", folder / "mkdocs.yml"],
+        [sys.executable, "-m", "zensical", "build", "--strict", "--config-file", directory / "mkdocs.yml"],
         check=True,
         stdout=subprocess.DEVNULL,
     )
-    prepare_search(site, folder / "site")
+    prepare_search(site, directory / "site")
     if language == "zh":
-        translate_search(folder / "site")
-    return folder / "site"
+        translate_search(directory / "site")
+    return directory / "site"
 
 
-def finish(page, name, language, translated, out):
+def postprocess_page(page, name, language, translated, out):
     """Moves scripts from the page to files, as the Content-Security-Policy requires, and lets the header's links to the
     other language lead to the same page."""
 
-    def into_file(found):
-        script = found.group(1)
+    def extract_script(match):
+        script = match.group(1)
         file = f"assets/javascripts/page.{hashlib.sha256(script.encode()).hexdigest()[:8]}.js"
         (out / file).write_text(script)
         return f'<script src="{file}"></script>'
 
-    page = re.sub(r"<script>(.*?)</script>", into_file, page, flags=re.S)
+    page = re.sub(r"<script>(.*?)</script>", extract_script, page, flags=re.S)
     other = f"{name}.html" if translated else "index.html"
-    ways = {"en": {"en": f"{name}.html", "zh": f"zh/{other}"}, "zh": {"en": f"../{name}.html", "zh": f"{name}.html"}}[
+    links = {"en": {"en": f"{name}.html", "zh": f"zh/{other}"}, "zh": {"en": f"../{name}.html", "zh": f"{name}.html"}}[
         language
     ]
-    for of, way in ways.items():
-        page = re.sub(rf'href="[^"]*@{of}@[^"]*"', f'href="{way}"', page)
+    for link_language, link in links.items():
+        page = re.sub(rf'href="[^"]*@{link_language}@[^"]*"', f'href="{link}"', page)
     if name == "index":
-        page = re.sub(r"<title>.*?</title>", f"<title>{NAMES[language]}</title>", page)  # else it has the name twice
+        page = re.sub(
+            r"<title>.*?</title>", f"<title>{SITE_NAMES[language]}</title>", page
+        )  # else it has the name twice
     # Empty lines are a third of a page.
     parts = re.split(r"(<pre.*?</pre>)", page, flags=re.S)
     return "".join(part if i % 2 else re.sub(r"\s*\n\s*", "\n", part) for i, part in enumerate(parts))
 
 
-def remove_what_no_page_names(folder):
+def remove_unused_assets(directory):
     """Pictures of the other language, styles of another theme."""
-    pages = "".join(page.read_text() for page in folder.glob("*.html"))
-    for file in [*folder.glob("images/*"), *folder.glob("assets/**/*.*")]:
+    pages = "".join(page.read_text() for page in directory.glob("*.html"))
+    for file in [*directory.glob("images/*"), *directory.glob("assets/**/*.*")]:
         if file.name not in pages:
             file.unlink()
 
@@ -282,7 +288,7 @@ def licenses():
     return "\n\n".join(file.read_text() for file in files)
 
 
-def dead_links(out):
+def find_dead_links(out):
     pages = {path: path.read_text() for path in out.rglob("*.html")}
     anchors = {path: {html.unescape(id) for id in re.findall(r'\bid="([^"]+)"', text)} for path, text in pages.items()}
     for path, text in pages.items():
@@ -302,23 +308,23 @@ def main():
     site = Site(tomllib.loads((ROOT / "docs/site/navigation.toml").read_text()))
     shutil.rmtree(out, ignore_errors=True)
     for language, prefix in LANGUAGES.items():
-        made, to = generate(site, language, work), out / prefix
-        (to / "assets/javascripts").mkdir(parents=True)
+        site_dir, target_dir = generate(site, language, work), out / prefix
+        (target_dir / "assets/javascripts").mkdir(parents=True)
         for _, files in site.pages(language):
             for name, _ in files:
-                translated = f"zh/{name}.html" in site.places.values()
-                (to / f"{name}.html").write_text(
-                    finish((made / f"{name}.html").read_text(), name, language, translated, to)
+                translated = f"zh/{name}.html" in site.urls.values()
+                (target_dir / f"{name}.html").write_text(
+                    postprocess_page((site_dir / f"{name}.html").read_text(), name, language, translated, target_dir)
                 )
-        shutil.copytree(made / "assets", to / "assets", dirs_exist_ok=True)
+        shutil.copytree(site_dir / "assets", target_dir / "assets", dirs_exist_ok=True)
         for file in ("search.json", "sitemap.xml"):
-            shutil.copy(made / file, to)
-        shutil.copytree(ROOT / "docs/images", to / "images")
-        remove_what_no_page_names(to)
+            shutil.copy(site_dir / file, target_dir)
+        shutil.copytree(ROOT / "docs/images", target_dir / "images")
+        remove_unused_assets(target_dir)
     (out / "licenses.txt").write_text(licenses())
-    complaints = sorted(set(dead_links(out)))
-    print("\n".join(complaints), file=sys.stderr)
-    return 1 if complaints else 0
+    problems = sorted(set(find_dead_links(out)))
+    print("\n".join(problems), file=sys.stderr)
+    return 1 if problems else 0
 
 
 if __name__ == "__main__":

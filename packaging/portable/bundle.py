@@ -1,4 +1,4 @@
-"""bundle.py PROGRAM FOLDER: fills FOLDER with all that PROGRAM needs of a system, and prints the files that it took.
+"""bundle.py PROGRAM DIR: fills DIR with all that PROGRAM needs of a system, and prints the files that it took.
 
 These are the libraries, their loader, and data: the locale C.UTF-8, time zones and CA certificates.
 For a cross build, script/package sets SYSROOT, TARGET_CC and EMULATOR.
@@ -13,9 +13,9 @@ import sys
 import tempfile
 
 # Debian's libarchive, libcurl, libpq and GnuTLS need these for features that the program does not use. Each gets a
-# stand-in whose functions all return this value, which these callers take for a failure. Another caller may take it for
+# stub whose functions all return this value, which these callers take for a failure. Another caller may take it for
 # success, so the program itself must call none of them.
-LEFT_OUT = {
+STUBBED_LIBRARIES = {
     "libxml2": 0,  # xar archives
     "librtmp": 0,  # rtmp://
     "libssh2": 0,  # sftp://; libssh2_init() succeeds with it
@@ -33,39 +33,39 @@ TIME_ZONES = pathlib.Path(f"{SYSROOT}/usr/share/zoneinfo/tzdata.zi")
 CERTIFICATES = pathlib.Path(f"{SYSROOT}/usr/share/ca-certificates/mozilla")
 
 
-def output_of(*command):
+def command_output(*command):
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
-def loader_of(program):
-    return SYSROOT + output_of("patchelf", "--print-interpreter", program).strip()
+def find_loader(program):
+    return SYSROOT + command_output("patchelf", "--print-interpreter", program).strip()
 
 
-def libraries_of(program):
+def resolve_libraries(program):
     """Those to pack and those to leave out, each as {name: file}."""
-    loaded = output_of(*EMULATOR, loader_of(program), "--list", program)
+    loaded = command_output(*EMULATOR, find_loader(program), "--list", program)
     found = {name: SYSROOT + file for name, file in re.findall(r"(\S+) => (/\S+)", loaded)}
-    packed, left_out, pending = {}, {}, [program]
+    bundled, stubbed, pending = {}, {}, [program]
     while pending:
-        for name in output_of("patchelf", "--print-needed", pending.pop()).split():
-            if re.match(r"\w+", name)[0] in LEFT_OUT:
-                left_out[name] = found[name]
-            elif name not in packed and not name.startswith("ld-"):
-                packed[name] = found[name]
+        for name in command_output("patchelf", "--print-needed", pending.pop()).split():
+            if re.match(r"\w+", name)[0] in STUBBED_LIBRARIES:
+                stubbed[name] = found[name]
+            elif name not in bundled and not name.startswith("ld-"):
+                bundled[name] = found[name]
                 pending.append(found[name])
-    return packed, left_out
+    return bundled, stubbed
 
 
-def symbols(kind, *files):
+def list_symbols(kind, *files):
     """Each as "name" or "name@version"."""
-    lines = output_of("nm", "--dynamic", "--just-symbols", f"--{kind}-only", *files)
+    lines = command_output("nm", "--dynamic", "--just-symbols", f"--{kind}-only", *files)
     return set(lines.replace("@@", "@").split())
 
 
-def write_stand_in(target, names):
-    result = LEFT_OUT[re.match(r"\w+", target.name)[0]]
+def write_stub(target, names):
+    result = STUBBED_LIBRARIES[re.match(r"\w+", target.name)[0]]
     code, versions = "", {}
-    for name, _, version in (each.partition("@") for each in sorted(names)):
+    for name, _, version in (symbol.partition("@") for symbol in sorted(names)):
         code += f"long {name}(void) {{ return {result}; }}\n"
         if version:
             versions[version] = versions.get(version, "") + f"{name}; "
@@ -79,37 +79,37 @@ def write_stand_in(target, names):
     target.chmod(0o644)
 
 
-def refuse_stand_ins_for(program, left_out):
+def reject_stub_calls(program, stubbed):
     def names(kind, file):
-        return {each.partition("@")[0] for each in symbols(kind, file)}
+        return {symbol.partition("@")[0] for symbol in list_symbols(kind, file)}
 
     called = names("undefined", program)
-    for library, file in left_out.items():
+    for library, file in stubbed.items():
         if functions := sorted(called & names("defined", file)):
             sys.exit(
-                f"{program} calls {functions[0]} of {library}, which would get a stand-in; remove it from LEFT_OUT"
+                f"{program} calls {functions[0]} of {library}, which would get a stub; remove it from STUBBED_LIBRARIES"
             )
 
 
-def main(program, folder):
-    packed, left_out = libraries_of(program)
-    refuse_stand_ins_for(program, left_out)
-    folder.mkdir(parents=True)
-    used = symbols("undefined", program, *packed.values())
-    for name, file in left_out.items():
-        write_stand_in(folder / name, used & symbols("defined", file))
+def main(program, directory):
+    bundled, stubbed = resolve_libraries(program)
+    reject_stub_calls(program, stubbed)
+    directory.mkdir(parents=True)
+    used = list_symbols("undefined", program, *bundled.values())
+    for name, file in stubbed.items():
+        write_stub(directory / name, used & list_symbols("defined", file))
 
-    packed["ld.so"] = loader_of(program)
-    packed["locale/C.utf8/LC_CTYPE"] = LOCALE
-    for name, file in packed.items():
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(file, folder / name)
-    (folder / "ld.so").chmod(0o755)
+    bundled["ld.so"] = find_loader(program)
+    bundled["locale/C.utf8/LC_CTYPE"] = LOCALE
+    for name, file in bundled.items():
+        (directory / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, directory / name)
+    (directory / "ld.so").chmod(0o755)
 
-    subprocess.run(["/usr/sbin/zic", "-b", "fat", "-d", folder / "zoneinfo", TIME_ZONES], check=True)
+    subprocess.run(["/usr/sbin/zic", "-b", "fat", "-d", directory / "zoneinfo", TIME_ZONES], check=True)
     certificates = sorted(CERTIFICATES.glob("*.crt"))
-    (folder / "ca-certificates.crt").write_bytes(b"".join(file.read_bytes() for file in certificates))
-    print(*packed.values(), TIME_ZONES, certificates[0], sep="\n")
+    (directory / "ca-certificates.crt").write_bytes(b"".join(file.read_bytes() for file in certificates))
+    print(*bundled.values(), TIME_ZONES, certificates[0], sep="\n")
 
 
 if __name__ == "__main__":

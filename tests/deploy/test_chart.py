@@ -435,7 +435,7 @@ def test_rules_and_dashboards_use_the_labels_of_the_monitor(tmp_path):
 def test_every_secret_setting_is_refused_in_the_config_map(tmp_path):
     reference = program("node", "settings", "reference", home=tmp_path).stdout
     names = re.findall(r"^\| `([\w.]+)` .*; secret \|$", reference, re.M)
-    refusals = (CHART / "templates/refusals.yaml").read_text()
+    refusals = (CHART / "templates/validation.yaml").read_text()
     assert names and [name for name in names if f'"{name}"' not in refusals] == []
 
 

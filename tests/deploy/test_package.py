@@ -226,7 +226,7 @@ def test_has_the_public_certificate_authorities_and_none_of_this_machine(unpacke
 def test_function_that_the_program_calls_gets_no_stand_in(tmp_path):
     """For libldap, one that returns 0 would accept every password. tests/ldap tries a wrong one."""
     bundle = runpy.run_path(str(ROOT / "packaging/portable/bundle.py"))
-    bundle["LEFT_OUT"]["libldap"] = 0
+    bundle["STUBBED_LIBRARIES"]["libldap"] = 0
     with pytest.raises(SystemExit, match=r"calls ldap_\w+ of libldap"):
         bundle["main"](BINARY, tmp_path / "lib")
 

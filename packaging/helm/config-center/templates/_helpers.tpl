@@ -122,18 +122,18 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
 
 {{/* All secret settings, as YAML: name → {secret, key}. `generated` marks those that the chart creates. */}}
 {{- define "config-center.secrets" -}}
-{{- $all := dict -}}
+{{- $secrets := dict -}}
 {{- range .Values.observer.enabled | ternary (list "raft_secret") (list "raft_secret" "security_jwt_secret" "security_encryption_key" "admin_password") }}
-{{- $_ := set $all . (dict "secret" ($.Values.existingSecret | default (include "config-center.name" $)) "key" . "generated" (not $.Values.existingSecret)) -}}
+{{- $_ := set $secrets . (dict "secret" ($.Values.existingSecret | default (include "config-center.name" $)) "key" . "generated" (not $.Values.existingSecret)) -}}
 {{- end }}
 {{- range $name, $source := .Values.secrets }}
-{{- $_ := set $all $name (dict "secret" $source.existingSecret "key" ($source.key | default $name)) -}}
+{{- $_ := set $secrets $name (dict "secret" $source.existingSecret "key" ($source.key | default $name)) -}}
 {{- end }}
-{{- toYaml $all -}}
+{{- toYaml $secrets -}}
 {{- end }}
 
 {{/* The variables, mounts and volumes of a node, as YAML lists. The Job that checks the settings has them, too. */}}
-{{- define "config-center.nodeVariables" -}}
+{{- define "config-center.nodeEnv" -}}
 - {name: CONFIG_PATH, value: /settings/config.yaml}
 - {name: CONFIG_CENTER_RAFT_NODE_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
 - {name: CONFIG_CENTER_RAFT_ADDRESS, value: {{ include "config-center.address" . | replace "{pod}" "$(CONFIG_CENTER_RAFT_NODE_ID)" | quote }}}
@@ -183,7 +183,7 @@ nacos-grpc: {container: 9848, service: {{ add $service.port 1000 }}, node: {{ if
 {{- end }}
 
 {{/* The variables that a node needs only at its start, as a YAML mapping. */}}
-{{- define "config-center.startVariables" -}}
+{{- define "config-center.startupEnv" -}}
 CONFIG_CENTER_RAFT_PEERS: {{ include "config-center.peers" . | quote }}
 {{- with .Values.recover }}
 CONFIG_CENTER_RAFT_RECOVER: {{ quote . }}
@@ -196,29 +196,29 @@ CONFIG_CENTER_BACKUP_RESTORE_FROM: {{ quote . }}
 {{/* The settings file: the value `settings` with the chart's additions. */}}
 {{- define "config-center.settings" -}}
 {{- $name := include "config-center.name" . -}}
-{{- $given := .Values.settings -}}
-{{- $own := dict "raft" (dict "listen" "[::]:7848" "site" (include "config-center.site" .)) -}}
+{{- $userSettings := .Values.settings -}}
+{{- $overrides := dict "raft" (dict "listen" "[::]:7848" "site" (include "config-center.site" .)) -}}
 {{- if .Values.observer.enabled }}
-  {{- $_ := set $own.raft "join_as" "observer" -}}
+  {{- $_ := set $overrides.raft "join_as" "observer" -}}
 {{- else }}
-  {{- $_ := merge $own.raft (dict "join_as" "voter" "admit_voters" (include "config-center.voterPattern" .)) -}}
+  {{- $_ := merge $overrides.raft (dict "join_as" "voter" "admit_voters" (include "config-center.voterPattern" .)) -}}
 {{- end }}
 {{- if include "config-center.tlsSecret" . }}
-  {{- $_ := set $own "server" (dict "tls" (dict "certificate_file" "/tls/tls.crt" "key_file" "/tls/tls.key")) -}}
+  {{- $_ := set $overrides "server" (dict "tls" (dict "certificate_file" "/tls/tls.crt" "key_file" "/tls/tls.key")) -}}
 {{- end }}
-{{- if dig "security" "anonymous_read" false $given }}
-  {{- $hosts := list (dig "security" "anonymous_hosts" "" $given | join ",") .Values.ingress.host -}}
+{{- if dig "security" "anonymous_read" false $userSettings }}
+  {{- $hosts := list (dig "security" "anonymous_hosts" "" $userSettings | join ",") .Values.ingress.host -}}
   {{- $hosts = concat $hosts (list (printf "%s.%s" $name .Release.Namespace) (printf "%s.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain)) -}}
-  {{- $_ := set $own "security" (dict "anonymous_hosts" (compact $hosts | join ",")) -}}
+  {{- $_ := set $overrides "security" (dict "anonymous_hosts" (compact $hosts | join ",")) -}}
 {{- end }}
 {{- if .Values.serviceAccountTokens.enabled }}
   {{- /* Rules name the issuer. Under the voters' name for it, pods of another cluster would get the rights of theirs. */ -}}
   {{- $issuer := .Values.observer.enabled | ternary (dict "name" (include "config-center.site" .) "issuer" "kubernetes") "kubernetes" -}}
-  {{- $issuers := dig "workloads" "issuers" list $given -}}
+  {{- $issuers := dig "workloads" "issuers" list $userSettings -}}
   {{- if kindIs "string" $issuers }}{{ $issuers = nospace $issuers | splitList "," | compact }}{{ end -}}
   {{- $issuerName := .Values.observer.enabled | ternary (include "config-center.site" .) "kubernetes" -}}
   {{- range $issuers }}{{ if and (kindIs "map" .) (eq (toString .name) $issuerName) }}{{ $issuer = . }}{{ end }}{{ end -}}
-  {{- $_ := set $own "workloads" (dict "issuers" (append $issuers $issuer | uniq)) -}}
+  {{- $_ := set $overrides "workloads" (dict "issuers" (append $issuers $issuer | uniq)) -}}
 {{- end }}
-{{- mergeOverwrite (dict "app_env" "production") (deepCopy $given) $own | toYaml -}}
+{{- mergeOverwrite (dict "app_env" "production") (deepCopy $userSettings) $overrides | toYaml -}}
 {{- end }}

@@ -7,30 +7,30 @@ its volumes are optional, and --if-mounted names each file that may come later.
 {{- $name := include "config-center.name" . }}
 {{- $settings := include "config-center.settings" . }}
 {{- /* An upgrade of only this chart brings no Secret of the user. `lookup` finds nothing under Argo CD. */}}
-{{- $mayComeLater := not (and .Chart.IsRoot (lookup "v1" "ConfigMap" .Release.Namespace $name)) }}
+{{- $mayBeCreatedLater := not (and .Chart.IsRoot (lookup "v1" "ConfigMap" .Release.Namespace $name)) }}
 
-{{- $env := include "config-center.nodeVariables" . | fromYamlArray }}
-{{- $defaults := include "config-center.startVariables" . | fromYaml }}
+{{- $env := include "config-center.nodeEnv" . | fromYamlArray }}
+{{- $defaults := include "config-center.startupEnv" . | fromYaml }}
 {{- if .Capabilities.APIVersions.Has "vpcresources.k8s.aws/v1beta1" }}
   {{- /* EKS Pod Identity sets these only for the service account of the nodes. The check does not use their values. */}}
   {{- $_ := merge $defaults (dict "AWS_CONTAINER_CREDENTIALS_FULL_URI" "http://localhost" "AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE" "/dev/null") }}
 {{- end }}
 {{- /* A missing key of a variable shows as a missing file in /variables. */}}
-{{- $keysOfVariables := list }}
-{{- $late := list }}
+{{- $envKeySources := list }}
+{{- $deferredPaths := list }}
 {{- /* Paths that cannot keep the check from running: a node writes them, or reads them only later. */}}
-{{- $unneeded := list (dig "backup" "storage" "path" "" .Values.settings) (dig "log" "audit_file" "" .Values.settings) .Values.restoreFrom }}
+{{- $ignoredPaths := list (dig "backup" "storage" "path" "" .Values.settings) (dig "log" "audit_file" "" .Values.settings) .Values.restoreFrom }}
 {{- range $variable := $env }}
   {{- $_ := unset $defaults .name }}
-  {{- if eq .name "TEMP_DIR" }}{{ $unneeded = append $unneeded .value }}{{ end }}
+  {{- if eq .name "TEMP_DIR" }}{{ $ignoredPaths = append $ignoredPaths .value }}{{ end }}
   {{- if eq (dig "valueFrom" "fieldRef" "fieldPath" "" .) "metadata.name" }}
     {{- $_ := set (unset . "valueFrom") "value" (print $name "-0") }}
   {{- end }}
   {{- range $field, $key := pick (.valueFrom | default dict) "secretKeyRef" "configMapKeyRef" }}
-    {{- if and $mayComeLater (not .optional) }}
+    {{- if and $mayBeCreatedLater (not .optional) }}
       {{- $source := dict "name" .name "optional" true "items" (list (dict "key" .key "path" $variable.name)) }}
-      {{- $keysOfVariables = append $keysOfVariables (dict (trimSuffix "KeyRef" $field) $source) }}
-      {{- $late = append $late (print "/variables/" $variable.name) }}
+      {{- $envKeySources = append $envKeySources (dict (trimSuffix "KeyRef" $field) $source) }}
+      {{- $deferredPaths = append $deferredPaths (print "/variables/" $variable.name) }}
     {{- end }}
     {{- $_ := set . "optional" true }}
   {{- end }}
@@ -40,39 +40,39 @@ its volumes are optional, and --if-mounted names each file that may come later.
 {{- /* The ConfigMap does not have the new settings yet. */}}
 {{- $annotation := dict "path" "config.yaml" "fieldRef" (dict "fieldPath" "metadata.annotations['config-center/settings']") }}
 {{- $volumes := list (dict "name" "data" "emptyDir" dict) (dict "name" "settings" "downwardAPI" (dict "items" (list $annotation))) }}
-{{- $lateVolumes := .Values.tls.certManager.issuerRef | empty | ternary list (list "tls") }}
+{{- $deferredVolumes := .Values.tls.certManager.issuerRef | empty | ternary list (list "tls") }}
 {{- range include "config-center.nodeVolumes" . | fromYamlArray }}{{ if ne .name "settings" }}
   {{- if pick . "secret" "configMap" "projected" "downwardAPI" }}
     {{- range append (dig "projected" "sources" list .) . }}
       {{- range pick . "secret" "configMap" }}{{ $_ := set . "optional" true }}{{ end }}
     {{- end }}
     {{- $volumes = append $volumes . }}
-    {{- if $mayComeLater }}{{ $lateVolumes = append $lateVolumes .name }}{{ end }}
+    {{- if $mayBeCreatedLater }}{{ $deferredVolumes = append $deferredVolumes .name }}{{ end }}
   {{- else }}
     {{- /* A claim can be in use on another machine, and a CSI driver or another container works only for the nodes. */}}
     {{- $volumes = append $volumes (dict "name" .name "emptyDir" dict) }}
-    {{- $lateVolumes = append $lateVolumes .name }}
+    {{- $deferredVolumes = append $deferredVolumes .name }}
   {{- end }}
 {{- end }}{{ end }}
 
 {{- range $setting, $source := include "config-center.secrets" . | fromYaml }}
   {{- /* An earlier Job has made these. */}}
-  {{- if .generated }}{{ $unneeded = append $unneeded (print "/secrets/" $setting) }}{{ end }}
+  {{- if .generated }}{{ $ignoredPaths = append $ignoredPaths (print "/secrets/" $setting) }}{{ end }}
 {{- end }}
 {{- $mounts := include "config-center.nodeMounts" . | fromYamlArray }}
 {{- range $path := regexFindAll `/[^"\s,}\]]+` (print (fromYaml $settings | toJson) (toJson $env)) -1 }}
   {{- range $mounts }}
-    {{- if and (has .name $lateVolumes) (hasPrefix (print (clean .mountPath) "/") (print $path "/")) (not (has $path $unneeded)) }}
-      {{- $late = append $late $path }}
+    {{- if and (has .name $deferredVolumes) (hasPrefix (print (clean .mountPath) "/") (print $path "/")) (not (has $path $ignoredPaths)) }}
+      {{- $deferredPaths = append $deferredPaths $path }}
     {{- end }}
   {{- end }}
 {{- end }}
-{{- with $keysOfVariables }}
+{{- with $envKeySources }}
   {{- $volumes = append $volumes (dict "name" "keys-of-variables" "projected" (dict "sources" .)) }}
   {{- $mounts = append $mounts (dict "name" "keys-of-variables" "mountPath" "/variables") }}
 {{- end }}
 {{- $args := list "node" "settings" "check" }}
-{{- range uniq $late }}{{ $args = append $args (print "--if-mounted=" .) }}{{ end }}
+{{- range uniq $deferredPaths }}{{ $args = append $args (print "--if-mounted=" .) }}{{ end }}
 # With the annotations, a cloud gives the Job the same variables as the nodes.
 apiVersion: v1
 kind: ServiceAccount

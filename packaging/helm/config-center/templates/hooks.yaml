@@ -39,18 +39,18 @@ subjects:
 {{- if not .Values.observer.enabled }}
 {{- $connection := include "config-center.connection" . | fromJson }}
 {{- /* An upgrade that changes TLS or the port must first reach the nodes in the old way. Without `lookup`, that is unknown. */}}
-{{- $before := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "metadata" "annotations" "config-center/connection" (toJson $connection) | fromJson }}
+{{- $previousConnection := lookup "v1" "ConfigMap" .Release.Namespace $name | dig "metadata" "annotations" "config-center/connection" (toJson $connection) | fromJson }}
 {{- $voters := list "--as-cluster" (print "--voters=" (include "config-center.nodes" .)) }}
 {{- $setMembers := concat (list "cluster" "set-members" "--yes") $voters (list (print "--only=" (include "config-center.voterPattern" .)) (print "--wait=" .Values.hooks.membersTimeout)) }}
 {{- $prepare := concat $setMembers (list "--prepare" "--if-exists") }}
 {{- if .Values.hooks.checkHealth }}
 ---
-{{ include "config-center.job" (dict "root" . "name" "health" "events" "pre-upgrade" "weight" 3 "retries" 0 "connection" $before
+{{ include "config-center.job" (dict "root" . "name" "health" "events" "pre-upgrade" "weight" 3 "retries" 0 "connection" $previousConnection
   "args" (concat (list "cluster" "status" "--if-exists" (print "--wait=" .Values.hooks.healthTimeout)) $voters)) }}
 {{- end }}
 ---
 # Adds new nodes, and takes the vote from those that leave, while they still run.
-{{ include "config-center.job" (dict "root" . "name" "prepare" "events" "pre-upgrade" "weight" 4 "retries" 0 "connection" $before "args" $prepare) }}
+{{ include "config-center.job" (dict "root" . "name" "prepare" "events" "pre-upgrade" "weight" 4 "retries" 0 "connection" $previousConnection "args" $prepare) }}
 ---
 # The same before a rollback to this revision, when the nodes of the previous one are long gone.
 {{ include "config-center.job" (dict "root" . "name" "rollback" "events" "pre-rollback" "weight" 4 "retries" 0 "connection" $connection "args" $prepare) }}

@@ -39,12 +39,12 @@ spec:
       {{- end }}
       {{- if or (ne .Values.spread.machines "none") (ne .Values.spread.zones "none") }}
       topologySpreadConstraints:
-        {{- range $key, $how := dict "kubernetes.io/hostname" .Values.spread.machines "topology.kubernetes.io/zone" .Values.spread.zones }}
-        {{- if ne $how "none" }}
+        {{- range $key, $policy := dict "kubernetes.io/hostname" .Values.spread.machines "topology.kubernetes.io/zone" .Values.spread.zones }}
+        {{- if ne $policy "none" }}
         - topologyKey: {{ $key }}
           maxSkew: 1
-          whenUnsatisfiable: {{ eq $how "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
-          {{- if and (eq $how "required") (not $.Values.observer.enabled) }}
+          whenUnsatisfiable: {{ eq $policy "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          {{- if and (eq $policy "required") (not $.Values.observer.enabled) }}
           # Otherwise two machines or zones count as evenly used, although one has the majority.
           minDomains: 3
           {{- end }}
@@ -67,7 +67,7 @@ spec:
             - {name: metrics, containerPort: 8849}
           envFrom:
             - configMapRef: {name: {{ $name }}-start}
-          env: {{- include "config-center.nodeVariables" . | nindent 12 }}
+          env: {{- include "config-center.nodeEnv" . | nindent 12 }}
           {{- $https := dig "monitoring" "tls" false .Values.settings }}
           {{- $live := printf "httpGet: {path: /livez, port: metrics, scheme: %s}" (ternary "HTTPS" "HTTP" $https) }}
           {{- $ready := replace "/livez" "/readyz" $live }}

@@ -13,4 +13,4 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- include "config-center.metadata" (list . "-start") | nindent 2 }}
-data: {{- include "config-center.startVariables" . | nindent 2 }}
+data: {{- include "config-center.startupEnv" . | nindent 2 }}

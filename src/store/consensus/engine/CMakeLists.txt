@@ -12,7 +12,7 @@ if(NOT CC_CARGO)
   message(FATAL_ERROR "Rust 1.85 or later with cargo is required. Run script/bootstrap build, or install it with rustup.")
 endif()
 # The presets set it to a directory in ~/.cache, which all clones share, as they share ccache.
-set(CC_CARGO_FOLDER ${PROJECT_BINARY_DIR}/cargo CACHE PATH "Where cargo keeps what it builds")
+set(CC_CARGO_DIR ${PROJECT_BINARY_DIR}/cargo CACHE PATH "Where cargo keeps what it builds")
 if(CMAKE_CROSSCOMPILING)
   set(cross -D TRIPLE=${CMAKE_SYSTEM_PROCESSOR}-unknown-linux-gnu -D SYSROOT=${CMAKE_SYSROOT})
 endif()
@@ -21,7 +21,7 @@ function(cc_raft_library target features)
   set(library ${CMAKE_CURRENT_BINARY_DIR}/lib${target}.a)
   file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/src/*.rs)
   add_custom_command(OUTPUT ${library}
-    COMMAND ${CMAKE_COMMAND} -D CARGO=${CC_CARGO} -D SOURCE=${CMAKE_CURRENT_SOURCE_DIR} -D FOLDER=${CC_CARGO_FOLDER}
+    COMMAND ${CMAKE_COMMAND} -D CARGO=${CC_CARGO} -D SOURCE=${CMAKE_CURRENT_SOURCE_DIR} -D WORK_DIR=${CC_CARGO_DIR}
       -D LIBRARY=${library} -D PROFILE=$<IF:$<BOOL:${CC_OPTIMIZE_ALL}>,release,quick> -D FEATURES=${features}
       ${cross} -P ${CMAKE_CURRENT_SOURCE_DIR}/build.cmake
     DEPENDS build.cmake Cargo.toml ${sources}

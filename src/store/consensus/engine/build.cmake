@@ -1,11 +1,11 @@
 # Builds the crate with cargo, at build time:
-#   cmake -D CARGO=<program> -D SOURCE=<this folder> -D FOLDER=<cargo's files> -D LIBRARY=<result> -D PROFILE=<of Cargo.toml>
+#   cmake -D CARGO=<program> -D SOURCE=<this directory> -D WORK_DIR=<cargo's files> -D LIBRARY=<result> -D PROFILE=<of Cargo.toml>
 #     [-D FEATURES=<list>] [-D TRIPLE=<target of a cross build> -D SYSROOT=<its libraries>] -P build.cmake
 #
-# Several build folders share FOLDER, so that the dependencies are compiled once. The lock makes them wait for each other.
+# Several build directories share WORK_DIR, so that the dependencies are compiled once. The lock makes them wait for each other.
 cmake_minimum_required(VERSION 3.25)
-file(MAKE_DIRECTORY ${FOLDER}/source/src)
-file(LOCK ${FOLDER}/lock GUARD PROCESS)
+file(MAKE_DIRECTORY ${WORK_DIR}/source/src)
+file(LOCK ${WORK_DIR}/lock GUARD PROCESS)
 
 # Cargo takes rustc from PATH, where an older one may come first.
 cmake_path(GET CARGO PARENT_PATH toolchain)
@@ -13,20 +13,20 @@ set(ENV{PATH} "${toolchain}:$ENV{PATH}")
 
 # Cargo writes a Cargo.lock beside Cargo.toml, so it works on a copy: the source tree stays as it is.
 file(GLOB sources RELATIVE ${SOURCE} ${SOURCE}/Cargo.toml ${SOURCE}/src/*.rs)
-file(GLOB copies RELATIVE ${FOLDER}/source ${FOLDER}/source/src/*.rs)
+file(GLOB copies RELATIVE ${WORK_DIR}/source ${WORK_DIR}/source/src/*.rs)
 foreach(file IN LISTS copies)
   if(NOT file IN_LIST sources)
-    file(REMOVE ${FOLDER}/source/${file})
+    file(REMOVE ${WORK_DIR}/source/${file})
   endif()
 endforeach()
 foreach(file IN LISTS sources)
-  file(COPY_FILE ${SOURCE}/${file} ${FOLDER}/source/${file} ONLY_IF_DIFFERENT)
+  file(COPY_FILE ${SOURCE}/${file} ${WORK_DIR}/source/${file} ONLY_IF_DIFFERENT)
 endforeach()
 
 # Resolves the versions and downloads the crates. All versions are pinned, so crates that are here already are the right ones:
 # only without them is the network needed.
 foreach(mode --offline --quiet)
-  execute_process(COMMAND ${CARGO} metadata ${mode} --format-version 1 --manifest-path ${FOLDER}/source/Cargo.toml
+  execute_process(COMMAND ${CARGO} metadata ${mode} --format-version 1 --manifest-path ${WORK_DIR}/source/Cargo.toml
     OUTPUT_VARIABLE metadata ERROR_VARIABLE error RESULT_VARIABLE status)
   if(NOT status)
     break()
@@ -39,8 +39,8 @@ if(status)
 endif()
 
 # Without a committed Cargo.lock, Cargo.toml has to pin every crate.
-file(READ ${FOLDER}/source/Cargo.toml manifest)
-file(READ ${FOLDER}/source/Cargo.lock lock)
+file(READ ${WORK_DIR}/source/Cargo.toml manifest)
+file(READ ${WORK_DIR}/source/Cargo.lock lock)
 string(REGEX MATCHALL "name = \"[^\"]+\"\nversion = \"[^\"+]+" crates "${lock}")
 foreach(crate IN LISTS crates)
   string(REGEX REPLACE "name = \"(.*)\"\nversion = \"(.*)" "\\1;\\2" crate "${crate}")
@@ -56,23 +56,23 @@ if(unpinned)
   message(FATAL_ERROR "src/store/consensus/engine/Cargo.toml does not pin all crates. Add to its last section:${unpinned}")
 endif()
 
-# Panic messages name source files. Without the folders of this machine the same commit gives the same bytes everywhere.
+# Panic messages name source files. Without the directories of this machine the same commit gives the same bytes everywhere.
 if(NOT metadata MATCHES "\"manifest_path\":\"([^\"]*)/raft(-[0-9.]+)?/Cargo.toml\"")
   message(FATAL_ERROR "cargo metadata does not say where the crate raft is")
 endif()
 string(ASCII 31 separator)
 set(ENV{CARGO_ENCODED_RUSTFLAGS}
-  "--remap-path-prefix=${CMAKE_MATCH_1}=crates${separator}--remap-path-prefix=${FOLDER}=cargo")
+  "--remap-path-prefix=${CMAKE_MATCH_1}=crates${separator}--remap-path-prefix=${WORK_DIR}=cargo")
 if(TRIPLE)
   set(target --target ${TRIPLE})
   if(EXISTS ${SYSROOT}/usr/lib/rustlib/${TRIPLE})  # Debian's standard library; rustup keeps its own beside the compiler
     set(ENV{CARGO_ENCODED_RUSTFLAGS} "$ENV{CARGO_ENCODED_RUSTFLAGS}${separator}--sysroot=${SYSROOT}/usr")
   endif()
 endif()
-execute_process(COMMAND ${CARGO} build --quiet --profile ${PROFILE} --locked --manifest-path ${FOLDER}/source/Cargo.toml
-  --target-dir ${FOLDER}/target ${target} --features "${FEATURES}" RESULT_VARIABLE status)
+execute_process(COMMAND ${CARGO} build --quiet --profile ${PROFILE} --locked --manifest-path ${WORK_DIR}/source/Cargo.toml
+  --target-dir ${WORK_DIR}/target ${target} --features "${FEATURES}" RESULT_VARIABLE status)
 if(status)
   message(FATAL_ERROR "cargo cannot build src/store/consensus/engine; its messages are above. It needs Rust 1.85 or later "
     "(script/bootstrap installs it)")
 endif()
-file(COPY_FILE ${FOLDER}/target/${TRIPLE}/${PROFILE}/libcc_raft.a ${LIBRARY} ONLY_IF_DIFFERENT)
+file(COPY_FILE ${WORK_DIR}/target/${TRIPLE}/${PROFILE}/libcc_raft.a ${LIBRARY} ONLY_IF_DIFFERENT)

@@ -1,7 +1,7 @@
 # The simulation of clusters. See README.md.
 set(files cluster.cc disk.cc partial_failures.cc history.cc node.cc simulation.cc)
 list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-cc_together(files simulation)
+cc_unity_sources(files simulation)
 add_library(cc_simulation STATIC ${files})
 target_link_libraries(cc_simulation PUBLIC cc_consensus PRIVATE cc_warnings)
 target_compile_options(cc_simulation PRIVATE ${CC_LESS_INLINING})

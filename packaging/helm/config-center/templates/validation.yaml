@@ -14,7 +14,7 @@
   {{- end }}
 {{- end }}
 
-{{- $owned := dict
+{{- $reservedSettings := dict
   "data_dir" "The data is on the volume of the pod."
   "temp_dir" "Set TEMP_DIR in extraEnv."
   "server.host" "The nodes listen on all addresses of their pods."
@@ -39,9 +39,9 @@
 {{- range list "raft.secret" "raft.previous_secret" "security.jwt_secret" "security.previous_jwt_secret" "security.encryption_key"
   "security.previous_encryption_key" "database.password" "cache.password" "cache.sentinel_password" "sso.client_secret"
   "ldap.bind_password" "monitoring.alert_webhooks" "notifications.mail.password" "backup.storage.credentials" }}
-  {{- $_ := set $owned . (printf "It would be in a ConfigMap: put it into a Secret, and set secrets.%s.existingSecret." (replace "." "_" .)) }}
+  {{- $_ := set $reservedSettings . (printf "It would be in a ConfigMap: put it into a Secret, and set secrets.%s.existingSecret." (replace "." "_" .)) }}
 {{- end }}
-{{- range $setting, $advice := $owned }}
+{{- range $setting, $advice := $reservedSettings }}
   {{- $value := $settings }}
   {{- range splitList "." $setting }}
     {{- if kindIs "map" $value }}{{ $value = index $value . }}{{ end }}
@@ -113,8 +113,8 @@
 {{- if and .Values.peers.address (not (regexMatch "^[^@,]*\\{pod\\}[^@,]*:[0-9]+$" .Values.peers.address)) }}
   {{- fail "peers.address must give each pod its own host name, and a port. Example: {pod}.example.com:7848" }}
 {{- end }}
-{{- $otherSites := or .Values.observer.enabled .Values.peers.address (dig "raft" "admit_observers" "" $settings) }}
-{{- if and $otherSites .Values.networkPolicy.enabled (not .Values.networkPolicy.peersFrom) }}
+{{- $hasOtherSites := or .Values.observer.enabled .Values.peers.address (dig "raft" "admit_observers" "" $settings) }}
+{{- if and $hasOtherSites .Values.networkPolicy.enabled (not .Values.networkPolicy.peersFrom) }}
   {{- fail "The NetworkPolicy would block the nodes of other sites. Name them in networkPolicy.peersFrom." }}
 {{- end }}
 
