@@ -95,6 +95,29 @@ TEST_F(HostScript, ReportsAnInstallationOnlyAfterADeploymentHasWrittenFiles) {
   EXPECT_FALSE(is_installed());
 }
 
+TEST_F(HostScript, FindsAnInstallationThroughSudoIfTheUserCannotSearchItsDirectory) {
+  // Root can search any directory, so it drops its privileges first.
+  const std::string unprivileged_bash = R"sh(
+mkdir -p state; chmod 0 state
+if ((EUID == 0)); then chown 65534 . state; set -- setpriv --reuid=65534 --regid=65534 --clear-groups; fi
+trap 'chmod 700 state' EXIT
+"$@" bash)sh";
+  const auto print_facts = [&](const std::string& fake_sudo) {
+    const std::string script = make_host_script("facts", fake_sudo + "; print_settings", {{"state_dir", "state"}});
+    const std::string facts = run(unprivileged_bash + make_heredoc(script)).stdout_text;
+    EXPECT_THAT(facts, testing::HasSubstr("kernel="));
+    return facts;
+  };
+  // The user owns the directory, so this fake can unlock it for one command.
+  const std::string working_sudo = "sudo() (trap 'chmod 0 state' EXIT; chmod 700 state; shift; \"$@\")";
+  const auto reports_installation = testing::HasSubstr("installed=yes");
+
+  EXPECT_THAT(print_facts(working_sudo), testing::Not(reports_installation));
+  ASSERT_TRUE(run("touch state/written").succeeded());
+  EXPECT_THAT(print_facts(working_sudo), reports_installation);
+  EXPECT_THAT(print_facts("sudo() { false; }"), testing::Not(reports_installation));
+}
+
 TEST_F(HostScript, IsNotConsumedByACommandThatReadsItsInput) {
   EXPECT_EQ(run("cat\necho after\n").stdout_text, "after\n");
 }
