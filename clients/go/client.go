@@ -85,15 +85,15 @@ func Open[T any](ctx context.Context, application string, opts *Options[T]) (*Cl
 	if opts == nil {
 		opts = &Options[T]{}
 	}
-	s, err := newSettings(application, *opts)
+	s, err := resolveSettings(application, *opts)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSettings, err)
 	}
 	c := newClient(opts)
 	c.log = c.log.With("application", application)
-	f := newFollower(s, c.accept, c.log)
-	if err := f.start(ctx); err != nil {
-		f.servers.disconnect()
+	w := newWatcher(s, c.apply, c.log)
+	if err := w.start(ctx); err != nil {
+		w.pool.disconnect()
 		return nil, err
 	}
 
@@ -102,8 +102,8 @@ func Open[T any](ctx context.Context, application string, opts *Options[T]) (*Cl
 	c.stop = func() { cancel(); <-done }
 	go func() {
 		defer close(done)
-		defer f.servers.disconnect()
-		f.follow(ctx)
+		defer w.pool.disconnect()
+		w.run(ctx)
 	}()
 	return c, nil
 }
@@ -141,7 +141,7 @@ func (c *Client[T]) OnChange(fn func(*T)) (remove func()) {
 	value := c.Get()
 	c.mu.Unlock()
 
-	c.call(l, value)
+	c.callListener(l, value)
 	return func() {
 		l.removed.Store(true)
 		c.mu.Lock()
@@ -158,16 +158,16 @@ func (c *Client[T]) Close() error {
 	return nil
 }
 
-// accept makes the document the current snapshot, or returns why the program refuses it.
-func (c *Client[T]) accept(doc *document) error {
-	value, err := c.decodeAndCheck(doc.Values)
+// apply makes the snapshot current, or returns why the program refuses it.
+func (c *Client[T]) apply(snapshot *rawSnapshot) error {
+	value, err := c.decodeAndCheck(snapshot.Values)
 	if err != nil {
 		return err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.current.Store(&Snapshot[T]{Value: value, Revision: doc.Revision, Sources: doc.Sources})
+	c.current.Store(&Snapshot[T]{Value: value, Revision: snapshot.Revision, Sources: snapshot.Sources})
 	listeners, previous, done := slices.Clone(c.listeners), c.notified, make(chan struct{})
 	c.notified = done
 	go func() {
@@ -205,11 +205,11 @@ func (c *Client[T]) notify(l *listener[T], value *T) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.removed.Load() && !c.closed.Load() {
-		c.call(l, value)
+		c.callListener(l, value)
 	}
 }
 
-func (c *Client[T]) call(l *listener[T], value *T) {
+func (c *Client[T]) callListener(l *listener[T], value *T) {
 	defer func() {
 		if p := recover(); p != nil {
 			c.log.Error("config-center: a listener panicked", "panic", p, "stack", string(debug.Stack()))

@@ -33,7 +33,7 @@ func (p pool) Validate() error {
 	return nil
 }
 
-var quiet = slog.New(slog.NewTextHandler(io.Discard, nil))
+var discardLogger = slog.New(slog.NewTextHandler(io.Discard, nil))
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -44,10 +44,10 @@ func must[T any](value T, err error) T {
 
 func size(n int) map[string]any { return map[string]any{"size": n} }
 
-func newPool() *Fake[pool] { return must(NewFake(size(1), &Options[pool]{Logger: quiet})) }
+func newPool() *Fake[pool] { return must(NewFake(size(1), &Options[pool]{Logger: discardLogger})) }
 
 func TestValidateAndCheckRefuse(t *testing.T) {
-	fake := must(NewFake(size(1), &Options[pool]{Logger: quiet, Check: func(p *pool) error {
+	fake := must(NewFake(size(1), &Options[pool]{Logger: discardLogger, Check: func(p *pool) error {
 		if 10/p.Size == 0 { // panics for 0
 			return errors.New("size must be at most 10")
 		}
@@ -101,8 +101,8 @@ func TestSlowListenerDelaysNoValueAndMissesNone(t *testing.T) {
 		got <- p.Size
 	})
 	<-entered
-	fake.accept(&document{Values: []byte(`{"size":2}`)})
-	fake.accept(&document{Values: []byte(`{"size":3}`)})
+	fake.apply(&rawSnapshot{Values: []byte(`{"size":2}`)})
+	fake.apply(&rawSnapshot{Values: []byte(`{"size":3}`)})
 	if fake.Get().Size != 3 {
 		t.Error(fake.Get())
 	}
@@ -112,8 +112,8 @@ func TestSlowListenerDelaysNoValueAndMissesNone(t *testing.T) {
 	}
 }
 
-func TestRefusalIsCutBetweenCharacters(t *testing.T) {
-	if got := refusal(errors.New("a" + strings.Repeat("池", 200))); got != "a"+strings.Repeat("池", 99) {
+func TestRefusalReasonIsTruncatedAtRuneBoundary(t *testing.T) {
+	if got := refusalReason(errors.New("a" + strings.Repeat("池", 200))); got != "a"+strings.Repeat("池", 99) {
 		t.Error(got)
 	}
 }
@@ -126,10 +126,10 @@ func serve(t *testing.T, handle func(http.ResponseWriter, *http.Request, report)
 		}
 	}
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var members report
+		var payload report
 		body, _ := io.ReadAll(r.Body)
-		json.Unmarshal(body, &members)
-		handle(w, r, members)
+		json.Unmarshal(body, &payload)
+		handle(w, r, payload)
 	}))
 	server.EnableHTTP2 = true
 	server.StartTLS()
@@ -137,7 +137,7 @@ func serve(t *testing.T, handle func(http.ResponseWriter, *http.Request, report)
 	ca := filepath.Join(t.TempDir(), "ca.pem")
 	os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600)
 	return &Options[pool]{
-		Servers: []string{server.URL}, CAFile: ca, Copies: t.TempDir(), StartTimeout: time.Minute, Logger: quiet,
+		Servers: []string{server.URL}, CAFile: ca, Copies: t.TempDir(), StartTimeout: time.Minute, Logger: discardLogger,
 	}
 }
 
@@ -171,8 +171,8 @@ func TestConnectionIsKeptOnlyWhileItsNodeIsHealthy(t *testing.T) {
 
 func TestClientOutlivesTheContextAndListenerCanCloseIt(t *testing.T) {
 	publish, closed := make(chan bool), make(chan bool)
-	opts := serve(t, func(w http.ResponseWriter, r *http.Request, members report) {
-		switch members.After {
+	opts := serve(t, func(w http.ResponseWriter, r *http.Request, payload report) {
+		switch payload.After {
 		case "":
 			sendSize(w, 1)
 		case "1":
@@ -196,8 +196,8 @@ func TestClientOutlivesTheContextAndListenerCanCloseIt(t *testing.T) {
 }
 
 func TestDeadlineUsesTheCopyButCancellationDoesNot(t *testing.T) {
-	opts := serve(t, func(w http.ResponseWriter, r *http.Request, members report) {
-		if members.After != "" {
+	opts := serve(t, func(w http.ResponseWriter, r *http.Request, payload report) {
+		if payload.After != "" {
 			<-r.Context().Done()
 			return
 		}
@@ -218,7 +218,7 @@ func TestDeadlineUsesTheCopyButCancellationDoesNot(t *testing.T) {
 	}
 }
 
-func TestErrorsOfTheStartCanBeToldApart(t *testing.T) {
+func TestOpenErrorsAreDistinguishable(t *testing.T) {
 	opts := serve(t, func(w http.ResponseWriter, r *http.Request, _ report) {
 		if r.Header.Get("Authorization") == "Bearer right" {
 			sendSize(w, -1)

@@ -25,7 +25,7 @@ func decode(values []byte, target any) error {
 		Result:     target,
 		TagName:    "json,yaml,mapstructure",
 		Squash:     true,
-		DecodeHook: convert,
+		DecodeHook: decodeHook,
 	})
 	if err != nil {
 		return err
@@ -41,18 +41,18 @@ func decode(values []byte, target any) error {
 	return fmt.Errorf("%s: %w", first.Name(), first.Unwrap())
 }
 
-// convert is called for each value. It returns maps and lists to mapstructure, which walks them. It stores scalars
+// decodeHook is called for each value. It returns maps and lists to mapstructure, which walks them. It stores scalars
 // itself and returns nil, because mapstructure lets integers overflow and quotes numbers in its errors.
-func convert(from, to reflect.Value) (any, error) {
+func decodeHook(from, to reflect.Value) (any, error) {
 	value := from.Interface()
 	unmarshaler, isText := to.Addr().Interface().(encoding.TextUnmarshaler)
 	switch {
 	case isText:
 		to.SetZero()
-		text, ok := spelling(value)
-		return nil, expect(ok && unmarshals(unmarshaler, text), "a valid "+to.Type().String())
+		text, ok := scalarText(value)
+		return nil, expect(ok && tryUnmarshalText(unmarshaler, text), "a valid "+to.Type().String())
 	case to.Type() == reflect.TypeOf(time.Duration(0)):
-		text, _ := spelling(value)
+		text, _ := scalarText(value)
 		duration, err := time.ParseDuration(text)
 		to.SetInt(int64(duration))
 		return nil, expect(err == nil, "a duration with a unit, such as 5s")
@@ -61,7 +61,7 @@ func convert(from, to reflect.Value) (any, error) {
 	number, _ := value.(json.Number)
 	switch kind := to.Kind(); {
 	case kind == reflect.String:
-		text, ok := spelling(value)
+		text, ok := scalarText(value)
 		to.SetString(text)
 		return nil, expect(ok, "text")
 	case kind == reflect.Bool:
@@ -91,8 +91,8 @@ func convert(from, to reflect.Value) (any, error) {
 	return value, nil
 }
 
-// spelling returns a scalar as text.
-func spelling(value any) (text string, ok bool) {
+// scalarText returns a scalar as text.
+func scalarText(value any) (text string, ok bool) {
 	switch value.(type) {
 	case string, json.Number, bool:
 		return fmt.Sprint(value), true
@@ -100,15 +100,15 @@ func spelling(value any) (text string, ok bool) {
 	return "", false
 }
 
-// unmarshals drops the error or panic of UnmarshalText, because most of them quote the text.
-func unmarshals(u encoding.TextUnmarshaler, text string) (ok bool) {
+// tryUnmarshalText drops the error or panic of UnmarshalText, because most of them quote the text.
+func tryUnmarshalText(u encoding.TextUnmarshaler, text string) (ok bool) {
 	defer func() { _ = recover() }()
 	return u.UnmarshalText([]byte(text)) == nil
 }
 
-func expect(ok bool, what string) error {
+func expect(ok bool, expected string) error {
 	if ok {
 		return nil
 	}
-	return errors.New("expected " + what)
+	return errors.New("expected " + expected)
 }

@@ -21,7 +21,7 @@ type panicky struct{}
 
 func (*panicky) UnmarshalText(text []byte) error { panic(string(text)) }
 
-type everything struct {
+type allTypes struct {
 	base
 	Name     string `json:"app-name,omitempty"`
 	MaxIdle  int8   `yaml:"max_idle"`
@@ -46,19 +46,19 @@ func TestDecode(t *testing.T) {
 	minute := time.Minute
 	for name, c := range map[string]struct {
 		values         string
-		defaults, want everything
+		defaults, want allTypes
 	}{
 		"tags, field names and embedded structs": {
 			values: `{"app-name":"a","max_idle":3,"node_id":9007199254740993,"DEBUG":true,"region":"eu","unknown":1}`,
-			want:   everything{base: base{"eu"}, Name: "a", MaxIdle: 3, ID: 9007199254740993, Debug: true},
+			want:   allTypes{base: base{"eu"}, Name: "a", MaxIdle: 3, ID: 9007199254740993, Debug: true},
 		},
 		"durations": {
 			values: `{"timeout":"5s","idle":"1m"}`,
-			want:   everything{Timeout: 5 * time.Second, Idle: &minute},
+			want:   allTypes{Timeout: 5 * time.Second, Idle: &minute},
 		},
 		"text unmarshalers": {
 			values: `{"level":"warn","ip":"10.0.0.1","since":"2026-01-02T00:00:00Z","weights":{"::1":2}}`,
-			want: everything{
+			want: allTypes{
 				Level:   slog.LevelWarn,
 				IP:      net.ParseIP("10.0.0.1"),
 				Since:   time.Date(2026, 1, 2, 0, 0, 0, 0, time.UTC),
@@ -67,22 +67,22 @@ func TestDecode(t *testing.T) {
 		},
 		"text keeps the spelling of numbers and booleans": {
 			values: `{"texts":[1234,1.10,1e3,123456789012345678901234567890,true]}`,
-			want:   everything{Texts: []string{"1234", "1.10", "1e3", "123456789012345678901234567890", "true"}},
+			want:   allTypes{Texts: []string{"1234", "1.10", "1e3", "123456789012345678901234567890", "true"}},
 		},
 		"missing and null keys keep their defaults": {
 			values:   `{"ratio":null,"primary":{"port":81}}`,
-			defaults: everything{Name: "a", Ratio: 0.5, Primary: &backend{"a", 80}},
-			want:     everything{Name: "a", Ratio: 0.5, Primary: &backend{"a", 81}},
+			defaults: allTypes{Name: "a", Ratio: 0.5, Primary: &backend{"a", 80}},
+			want:     allTypes{Name: "a", Ratio: 0.5, Primary: &backend{"a", 81}},
 		},
 		"a list replaces its default, and a map is merged": {
 			values:   `{"backends":[{"host":"c"}],"limits":{"b":2}}`,
-			defaults: everything{Backends: []backend{{"a", 80}, {"b", 80}}, Limits: map[string]int{"a": 1}},
-			want:     everything{Backends: []backend{{Host: "c"}}, Limits: map[string]int{"a": 1, "b": 2}},
+			defaults: allTypes{Backends: []backend{{"a", 80}, {"b", 80}}, Limits: map[string]int{"a": 1}},
+			want:     allTypes{Backends: []backend{{Host: "c"}}, Limits: map[string]int{"a": 1, "b": 2}},
 		},
 		"any takes another type than its default": {
 			values:   `{"extra":[1]}`,
-			defaults: everything{Extra: "a"},
-			want:     everything{Extra: []any{json.Number("1")}},
+			defaults: allTypes{Extra: "a"},
+			want:     allTypes{Extra: []any{json.Number("1")}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -110,7 +110,7 @@ func TestDecodeErrorsNameTheKeyButNotTheValue(t *testing.T) {
 		`{"texts":"secret"}`:         "Texts: expected a list",
 		`{"primary":"secret"}`:       "Primary: expected a map",
 	} {
-		if err := decode([]byte(values), new(everything)); err == nil || err.Error() != want {
+		if err := decode([]byte(values), new(allTypes)); err == nil || err.Error() != want {
 			t.Errorf("%s: got %v, want %s", values, err, want)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 type Fake[T any] struct {
 	*Client[T]
 
-	setting  sync.Mutex // guards revision
+	setMu    sync.Mutex // guards revision
 	revision int64
 }
 
@@ -38,13 +38,13 @@ func (f *Fake[T]) Set(values map[string]any) error {
 	if err != nil {
 		return fmt.Errorf("config-center: cannot encode the values as JSON: %w", err)
 	}
-	f.setting.Lock()
-	defer f.setting.Unlock()
+	f.setMu.Lock()
+	defer f.setMu.Unlock()
 	if f.closed.Load() {
 		return errors.New("config-center: the fake is closed")
 	}
 	f.revision++
-	if err := f.accept(&document{Revision: f.revision, Values: encoded}); err != nil {
+	if err := f.apply(&rawSnapshot{Revision: f.revision, Values: encoded}); err != nil {
 		return fmt.Errorf("%w: %w", ErrRefused, err)
 	}
 	f.mu.Lock()

@@ -52,24 +52,24 @@ type settings struct {
 	token, tokenFile string
 	tls              *tls.Config
 	instance, labels string
-	copies           string
+	copiesDir        string
 	startTimeout     time.Duration
 }
 
-func newSettings[T any](application string, o Options[T]) (*settings, error) {
+func resolveSettings[T any](application string, o Options[T]) (*settings, error) {
 	s := &settings{
 		selection:    selection{slices.Clone(o.Configs), slices.Clone(o.Profiles), o.Resolve},
 		token:        o.Token,
 		tokenFile:    o.TokenFile,
-		instance:     orVariable(o.Instance, "INSTANCE"),
-		labels:       orVariable(strings.Join(o.Labels, ","), "LABELS"),
-		copies:       orVariable(o.Copies, "COPIES"),
+		instance:     optionOrEnv(o.Instance, "INSTANCE"),
+		labels:       optionOrEnv(strings.Join(o.Labels, ","), "LABELS"),
+		copiesDir:    optionOrEnv(o.Copies, "COPIES"),
 		startTimeout: o.StartTimeout,
 	}
 	if s.token == "" && s.tokenFile == "" { // either option has priority over both variables
-		s.token, s.tokenFile = orVariable("", "TOKEN"), orVariable("", "TOKEN_FILE")
+		s.token, s.tokenFile = optionOrEnv("", "TOKEN"), optionOrEnv("", "TOKEN_FILE")
 	}
-	s.tokenFile = absolute(s.tokenFile)
+	s.tokenFile = absPath(s.tokenFile)
 	if s.instance == "" {
 		s.instance, _ = os.Hostname() // without a name, the server uses the address
 	}
@@ -83,44 +83,44 @@ func newSettings[T any](application string, o Options[T]) (*settings, error) {
 	}
 
 	var err error
-	if s.path, err = parseApplication(application); err != nil {
+	if s.path, err = requestPath(application); err != nil {
 		return nil, err
 	}
-	if s.servers, err = parseServers(orVariable(strings.Join(o.Servers, ","), "SERVER")); err != nil {
+	if s.servers, err = parseServers(optionOrEnv(strings.Join(o.Servers, ","), "SERVER")); err != nil {
 		return nil, err
 	}
 	if _, err = s.readToken(); err != nil {
 		return nil, err
 	}
-	s.tls, err = loadTLS(orVariable(o.CAFile, "CA_FILE"),
-		absolute(orVariable(o.CertFile, "CERT_FILE")), absolute(orVariable(o.CertKeyFile, "CERT_KEY_FILE")))
+	s.tls, err = loadTLS(optionOrEnv(o.CAFile, "CA_FILE"),
+		absPath(optionOrEnv(o.CertFile, "CERT_FILE")), absPath(optionOrEnv(o.CertKeyFile, "CERT_KEY_FILE")))
 	return s, err
 }
 
-func orVariable(option, name string) string {
+func optionOrEnv(option, name string) string {
 	if option != "" {
 		return option
 	}
 	return os.Getenv("CONFIG_CENTER_" + name)
 }
 
-// absolute is for files that are read again, because the program may change its directory. "" stays "".
-func absolute(path string) string {
+// absPath is for files that are read again, because the program may change its directory. "" stays "".
+func absPath(path string) string {
 	if full, err := filepath.Abs(path); err == nil && path != "" {
 		return full
 	}
 	return path
 }
 
-// parseApplication returns the path of the request.
-func parseApplication(application string) (string, error) {
+// requestPath returns the path of the request.
+func requestPath(application string) (string, error) {
 	names := strings.Split(application, "/")
 	if len(names) > 3 || slices.Contains(names, "") || slices.Contains(names, ".") ||
 		slices.Contains(names, "..") {
 		return "", fmt.Errorf("%q is not an application; write prod/shop or prod/shop/north", application)
 	}
 	if len(names) == 1 {
-		names = []string{orVariable("", "ENVIRONMENT"), application}
+		names = []string{optionOrEnv("", "ENVIRONMENT"), application}
 		if names[0] == "" {
 			return "", fmt.Errorf("%q has no environment; write prod/%[1]s, or set CONFIG_CENTER_ENVIRONMENT",
 				application)

@@ -9,12 +9,12 @@ namespace config_center::detail {
 
 // Adds variables and defaults, and validates the result. In it, the servers are sorted URLs without a final slash,
 // and `copies` is empty if they are turned off.
-Settings complete(Settings settings);
+Settings resolve_settings(Settings settings);
 
 // The path of the request for an application.
 std::string request_path(const std::string& application);
 
 // The token for the next request, or "" if there is none.
-std::string current_token(const Settings& settings);
+std::string read_token(const Settings& settings);
 
 }  // namespace config_center::detail

@@ -47,7 +47,7 @@ namespace config_center {
 namespace {
 
 using shop::Shop;
-using Texts = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 // Takes text, because a nlohmann::json for the fake has already lost the spelling of numbers.
 template <class T = Shop>
@@ -56,7 +56,7 @@ T decode(const std::string& values) {
 }
 
 template <class Function>
-std::string failure(Function function) {
+std::string thrown_message(Function function) {
   try {
     function();
   } catch (const std::exception& error) {
@@ -66,8 +66,8 @@ std::string failure(Function function) {
 }
 
 template <class T = Shop>
-std::string refusal(const std::string& values) {
-  return failure([&] { decode<T>(values); });
+std::string refusal_reason(const std::string& values) {
+  return thrown_message([&] { decode<T>(values); });
 }
 
 TEST(Decoding, MissingKeysAndNullGetDefaults) {
@@ -92,28 +92,31 @@ TEST(Decoding, TextTakesNumbersAndBooleansWithTheirSpelling) {
 }
 
 TEST(Decoding, ReasonNamesTheKeyButNoValue) {
-  EXPECT_EQ(refusal(R"({"greeting":"a","pool":{"size":"secret"}})"), "pool.size: type must be number, but is string");
-  EXPECT_EQ(refusal(R"({"pool":"secret"})"), "pool: type must be object, but is string");
-  EXPECT_EQ(refusal(R"({"replicas":[{},{"password":[]}]})"), "replicas.1.password: type must be string, but is array");
-  EXPECT_EQ(refusal(R"({"ports":[1,null]})"), "ports.1: type must be number, but is null");
-  EXPECT_EQ(refusal<shop::Custom>(R"({"size":"secret","rules":"1"})"), "size: type must be number, but is string");
-  EXPECT_EQ(refusal<shop::Custom>(R"({"size":1})"), "key 'rules' not found");
-  EXPECT_EQ(refusal<shop::Custom>(R"({"size":1,"rules":"\"secret"})"),
+  EXPECT_EQ(refusal_reason(R"({"greeting":"a","pool":{"size":"secret"}})"),
+            "pool.size: type must be number, but is string");
+  EXPECT_EQ(refusal_reason(R"({"pool":"secret"})"), "pool: type must be object, but is string");
+  EXPECT_EQ(refusal_reason(R"({"replicas":[{},{"password":[]}]})"),
+            "replicas.1.password: type must be string, but is array");
+  EXPECT_EQ(refusal_reason(R"({"ports":[1,null]})"), "ports.1: type must be number, but is null");
+  EXPECT_EQ(refusal_reason<shop::Custom>(R"({"size":"secret","rules":"1"})"),
+            "size: type must be number, but is string");
+  EXPECT_EQ(refusal_reason<shop::Custom>(R"({"size":1})"), "key 'rules' not found");
+  EXPECT_EQ(refusal_reason<shop::Custom>(R"({"size":1,"rules":"\"secret"})"),
             "from_json failed with json.exception.parse_error.101");
 }
 
 TEST(Decoding, NumbersMustFit) {
   const std::string range = ": must be an integer in the range of its type";
-  EXPECT_EQ(refusal(R"({"pool":{"size":1.5}})"), "pool.size" + range);
-  EXPECT_EQ(refusal(R"({"pool":{"size":4294967297}})"), "pool.size" + range);
-  EXPECT_EQ(refusal(R"({"replicas":[{"size":1.5}]})"), "replicas.0.size" + range);
-  EXPECT_EQ(refusal(R"({"limit":-1})"), "limit" + range);
-  EXPECT_EQ(refusal(R"({"ports":[80,70000]})"), "ports.1" + range);
-  EXPECT_EQ(refusal(R"({"ports":[70000,8080]})"), "ports.0" + range);
-  EXPECT_EQ(refusal(R"({"ports":[70000,80]})"), "ports.0" + range);
-  EXPECT_EQ(refusal(R"({"ratio":1e300})"), "ratio: number is too large for its type");
-  EXPECT_EQ(refusal(R"({"pool":{"size":true}})"), "pool.size: type must be number, but is boolean");
-  EXPECT_EQ(refusal(R"({"pool":{"size":8.0},"ratio":0.1,"ports":[512,256,256],"limit":18446744073709551615})"),
+  EXPECT_EQ(refusal_reason(R"({"pool":{"size":1.5}})"), "pool.size" + range);
+  EXPECT_EQ(refusal_reason(R"({"pool":{"size":4294967297}})"), "pool.size" + range);
+  EXPECT_EQ(refusal_reason(R"({"replicas":[{"size":1.5}]})"), "replicas.0.size" + range);
+  EXPECT_EQ(refusal_reason(R"({"limit":-1})"), "limit" + range);
+  EXPECT_EQ(refusal_reason(R"({"ports":[80,70000]})"), "ports.1" + range);
+  EXPECT_EQ(refusal_reason(R"({"ports":[70000,8080]})"), "ports.0" + range);
+  EXPECT_EQ(refusal_reason(R"({"ports":[70000,80]})"), "ports.0" + range);
+  EXPECT_EQ(refusal_reason(R"({"ratio":1e300})"), "ratio: number is too large for its type");
+  EXPECT_EQ(refusal_reason(R"({"pool":{"size":true}})"), "pool.size: type must be number, but is boolean");
+  EXPECT_EQ(refusal_reason(R"({"pool":{"size":8.0},"ratio":0.1,"ports":[512,256,256],"limit":18446744073709551615})"),
             "no failure");
 }
 
@@ -146,15 +149,15 @@ TEST(Fake, RefusalKeepsTheOldValue) {
     return shop.pool.size < 1 ? "pool.size must be positive" : "";
   };
   Fake<Shop> fake({{"greeting", "old"}}, options);
-  EXPECT_EQ(failure([&] { fake.set({{"pool", {{"size", 0}}}}); }), "pool.size must be positive");
-  EXPECT_EQ(failure([&] { fake.set({{"greeting", "throw"}}); }), "exception of an unknown type");
-  EXPECT_EQ(failure([&] { fake.set({{"greeting", "[secret"}}); }), "json.exception.parse_error.101");
-  EXPECT_EQ(failure([&] { fake.set({{"greeting", "long"}}); }), "\uFFFD" + std::string(296, 'a'));
+  EXPECT_EQ(thrown_message([&] { fake.set({{"pool", {{"size", 0}}}}); }), "pool.size must be positive");
+  EXPECT_EQ(thrown_message([&] { fake.set({{"greeting", "throw"}}); }), "exception of an unknown type");
+  EXPECT_EQ(thrown_message([&] { fake.set({{"greeting", "[secret"}}); }), "json.exception.parse_error.101");
+  EXPECT_EQ(thrown_message([&] { fake.set({{"greeting", "long"}}); }), "\uFFFD" + std::string(296, 'a'));
   EXPECT_EQ(fake.get()->greeting, "old");
 }
 
 TEST(Listeners, GetEachValueUntilTheyAreRemoved) {
-  Texts seen, logged;
+  Strings seen, logged;
   Options<Shop> options;
   options.logger = [&](Level, const std::string& message) { logged.push_back(message); };
   Subscription outlives_client;
@@ -171,8 +174,8 @@ TEST(Listeners, GetEachValueUntilTheyAreRemoved) {
   }
   fake.set({{"greeting", "b"}});
   outlives_client = fake.on_change([](const Shop&) {});
-  EXPECT_EQ(seen, (Texts{"hello", "a", "a"}));
-  EXPECT_EQ(logged, Texts{"A listener failed: broken"});
+  EXPECT_EQ(seen, (Strings{"hello", "a", "a"}));
+  EXPECT_EQ(logged, Strings{"A listener failed: broken"});
 }
 
 TEST(Listeners, DoNotBlockReads) {
@@ -269,7 +272,7 @@ TEST_F(Threads, ListenerDestroysTheClient) {
   ended->get_future().wait();
 }
 
-TEST(Settings, InvalidOnesFailAtOnce) {
+TEST(Settings, InvalidSettingsFailImmediately) {
   const auto is_invalid = [](const std::string& application, const std::function<void(Settings&)>& change) {
     Options<Shop> options;
     change(options);

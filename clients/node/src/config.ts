@@ -1,7 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import { decode, type Decoded, type Frozen, type Schema } from "./decode.js";
-import { ConfigError, messageOf } from "./error.js";
-import { type Log, type Logger, logTo } from "./log.js";
+import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js";
+import { ConfigError, errorMessage } from "./error.js";
+import { type LogFunction, type Logger, createLog } from "./log.js";
 
 /** The type of the value if there is no schema. */
 export type Values = Record<string, unknown>;
@@ -48,7 +48,7 @@ export interface Config<T = Values> extends AsyncDisposable {
 
 /** What a client and a fake share: decoding, the check, the current snapshot and the listeners. */
 export abstract class BaseConfig<T> implements Config<T> {
-  protected readonly log: Log;
+  protected readonly log: LogFunction;
   readonly #schema: ConfigOptions<T>["schema"];
   readonly #check: ConfigOptions<T>["check"];
   readonly #listeners = new Set<(value: Frozen<T>) => void>();
@@ -61,7 +61,7 @@ export abstract class BaseConfig<T> implements Config<T> {
     }
     this.#schema = schema;
     this.#check = check;
-    this.log = logTo(logger);
+    this.log = createLog(logger);
   }
 
   get value(): Frozen<T> {
@@ -73,21 +73,21 @@ export abstract class BaseConfig<T> implements Config<T> {
   }
 
   onChange(listener: (value: Frozen<T>) => unknown, { signal }: ListenerOptions = {}): () => void {
-    const call = async (value: Frozen<T>) => {
+    const callListener = async (value: Frozen<T>) => {
       try {
         await listener(value);
       } catch (error) {
-        this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || messageOf(error)}`);
+        this.log("error", `A listener has failed: ${(error instanceof Error && error.stack) || errorMessage(error)}`);
       }
     };
     const remove = () => {
-      this.#listeners.delete(call);
+      this.#listeners.delete(callListener);
       signal?.removeEventListener("abort", remove);
     };
     if (!signal?.aborted) {
-      this.#listeners.add(call);
+      this.#listeners.add(callListener);
       signal?.addEventListener("abort", remove);
-      void call(this.value);
+      void callListener(this.value);
     }
     return remove;
   }
@@ -102,17 +102,17 @@ export abstract class BaseConfig<T> implements Config<T> {
   }
 
   /** Gives the values in `body` to the program, or returns the reason for refusing them. Calls must not overlap. */
-  protected async offer({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
+  protected async apply({ body, revision }: { body: string; revision: number }): Promise<string | undefined> {
     const decoded = await this.#decodeAndCheck(body);
-    if (decoded.refusal !== undefined) return cut(decoded.refusal, 300);
+    if (decoded.refusal !== undefined) return truncateUtf8(decoded.refusal, 300);
     if (this.#closed) return undefined;
     this.#snapshot = Object.freeze({ value: decoded.value, revision });
     // A listener can add and remove others.
-    for (const call of [...this.#listeners]) if (this.#listeners.has(call)) call(decoded.value);
+    for (const callListener of [...this.#listeners]) if (this.#listeners.has(callListener)) callListener(decoded.value);
     return undefined;
   }
 
-  async #decodeAndCheck(body: string): Promise<Decoded<Frozen<T>>> {
+  async #decodeAndCheck(body: string): Promise<DecodeResult<Frozen<T>>> {
     const decoded = await decode(body, this.#schema);
     if (decoded.refusal !== undefined) return decoded;
     try {
@@ -120,12 +120,12 @@ export abstract class BaseConfig<T> implements Config<T> {
       const result: unknown = await this.#check?.(decoded.value);
       return result === false ? { refusal: "the check has returned false" } : decoded;
     } catch (error) {
-      return { refusal: messageOf(error) };
+      return { refusal: errorMessage(error) };
     }
   }
 }
 
-function cut(text: string, bytes: number): string {
-  const buffer = Buffer.alloc(bytes);
+function truncateUtf8(text: string, maxBytes: number): string {
+  const buffer = Buffer.alloc(maxBytes);
   return buffer.toString("utf8", 0, buffer.write(text)); // writes only whole characters
 }

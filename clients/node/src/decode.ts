@@ -1,11 +1,11 @@
 /** Any validator of [Standard Schema](https://standardschema.dev) version 1, such as zod or valibot. */
 export interface Schema<T> {
   readonly "~standard": {
-    readonly validate: (input: unknown) => Result<T> | Promise<Result<T>>;
+    readonly validate: (input: unknown) => ValidationResult<T> | Promise<ValidationResult<T>>;
   };
 }
 
-type Result<T> = { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
+type ValidationResult<T> = { readonly value: T; readonly issues?: undefined } | { readonly issues: readonly Issue[] };
 
 interface Issue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
@@ -17,35 +17,35 @@ export type Frozen<T> = T extends readonly unknown[] | Record<string, unknown>
   : T;
 
 /** A value, or the reason why there is none. The reason quotes no value. */
-export type Decoded<T> = { value: T; refusal?: undefined } | { refusal: string };
+export type DecodeResult<T> = { value: T; refusal?: undefined } | { refusal: string };
 
 type Tree = Record<PropertyKey, unknown>;
 
 /** Makes a fresh value from the member `values` of the JSON text `body`. Never throws. */
-export async function decode<T>(body: string, schema: Schema<T> | undefined): Promise<Decoded<Frozen<T>>> {
+export async function decode<T>(body: string, schema: Schema<T> | undefined): Promise<DecodeResult<Frozen<T>>> {
   try {
     const values: Tree = JSON.parse(body).values;
-    if (!schema) return { value: freeze(values as T) };
-    let spellings: Tree | undefined;
+    if (!schema) return { value: deepFreeze(values as T) };
+    let scalarTexts: Tree | undefined;
     for (;;) {
       const result = await schema["~standard"].validate(values);
-      if (!result.issues) return { value: freeze(result.value) };
+      if (!result.issues) return { value: deepFreeze(result.value) };
 
       // `pool:` without keys below it arrives as null.
       const nulls = result.issues
-        .map((issue) => pathOf(issue, values))
-        .filter((path) => at(values, path) === null && !Array.isArray(parentOf(values, path)));
-      for (const path of nulls) delete parentOf(values, path)[path.at(-1)!];
+        .map((issue) => issuePath(issue, values))
+        .filter((path) => getAtPath(values, path) === null && !Array.isArray(getParent(values, path)));
+      for (const path of nulls) delete getParent(values, path)[path.at(-1)!];
       if (nulls.length > 0) continue;
 
       // `password=1234` arrives as a number. Only its issues tell where a schema wants a string.
       const untyped = result.issues
-        .filter((issue) => /\bstring\b/.test(detail(issue, "expected") ?? ""))
-        .map((issue) => pathOf(issue, values))
-        .filter((path) => ["number", "boolean"].includes(typeof at(values, path)));
-      if (untyped.length === 0) return { refusal: result.issues.map((issue) => describe(issue, values)).join("; ") };
-      spellings ??= JSON.parse(quoteScalars(body)).values;
-      for (const path of untyped) parentOf(values, path)[path.at(-1)!] = at(spellings, path);
+        .filter((issue) => /\bstring\b/.test(issueField(issue, "expected") ?? ""))
+        .map((issue) => issuePath(issue, values))
+        .filter((path) => ["number", "boolean"].includes(typeof getAtPath(values, path)));
+      if (untyped.length === 0) return { refusal: result.issues.map((issue) => formatIssue(issue, values)).join("; ") };
+      scalarTexts ??= JSON.parse(quoteScalars(body)).values;
+      for (const path of untyped) getParent(values, path)[path.at(-1)!] = getAtPath(scalarTexts, path);
     }
   } catch (error) {
     // The message can quote a value, as those of JSON.parse and BigInt do.
@@ -60,37 +60,37 @@ function quoteScalars(json: string): string {
 }
 
 // Leaves out `issue.message`, which can quote the value: valibot's messages do so by default.
-function describe(issue: Issue, values: Tree): string {
-  const path = pathOf(issue, values);
+function formatIssue(issue: Issue, values: Tree): string {
+  const path = issuePath(issue, values);
   const key = path.map(String).join(".") || "the config";
-  if (at(values, path) === undefined) return `${key} is missing`;
-  const expected = detail(issue, "expected");
-  const rule = expected ? `expected ${expected}` : (detail(issue, "code") ?? detail(issue, "type"));
+  if (getAtPath(values, path) === undefined) return `${key} is missing`;
+  const expected = issueField(issue, "expected");
+  const rule = expected ? `expected ${expected}` : (issueField(issue, "code") ?? issueField(issue, "type"));
   return rule ? `${key} is invalid (${rule})` : `${key} is invalid`;
 }
 
 // These members are not in the standard. The common validators fill them from the schema, not from the value.
-function detail(issue: Issue, name: "expected" | "code" | "type"): string | undefined {
+function issueField(issue: Issue, name: "expected" | "code" | "type"): string | undefined {
   const member = (issue as Tree)[name];
   return typeof member === "string" ? member : undefined;
 }
 
 // Ends at the first scalar: if the schema parses a string, the keys below it are parts of a value.
-function pathOf(issue: Issue, values: Tree): PropertyKey[] {
+function issuePath(issue: Issue, values: Tree): PropertyKey[] {
   const path: PropertyKey[] = [];
   for (const segment of issue.path ?? []) {
-    if (!isTree(at(values, path))) break;
+    if (!isTree(getAtPath(values, path))) break;
     path.push(typeof segment === "object" ? segment.key : segment);
   }
   return path;
 }
 
-function at(root: unknown, path: PropertyKey[]): unknown {
+function getAtPath(root: unknown, path: PropertyKey[]): unknown {
   return path.reduce<unknown>((node, key) => (isTree(node) && Object.hasOwn(node, key) ? node[key] : undefined), root);
 }
 
-function parentOf(root: Tree, path: PropertyKey[]): Tree {
-  return at(root, path.slice(0, -1)) as Tree;
+function getParent(root: Tree, path: PropertyKey[]): Tree {
+  return getAtPath(root, path.slice(0, -1)) as Tree;
 }
 
 function isTree(value: unknown): value is Tree {
@@ -98,15 +98,15 @@ function isTree(value: unknown): value is Tree {
 }
 
 // Skips instances of classes, which a schema can make: freezing breaks a RegExp, and throws for a Buffer.
-function freeze<T>(value: T, seen = new Set<unknown>()): Frozen<T> {
-  if (isTree(value) && !seen.has(value) && (Array.isArray(value) || isPlain(value))) {
+function deepFreeze<T>(value: T, seen = new Set<unknown>()): Frozen<T> {
+  if (isTree(value) && !seen.has(value) && (Array.isArray(value) || isPlainObject(value))) {
     seen.add(Object.freeze(value));
-    for (const member of Object.values(value)) freeze(member, seen);
+    for (const member of Object.values(value)) deepFreeze(member, seen);
   }
   return value as Frozen<T>;
 }
 
-function isPlain(value: object): boolean {
+function isPlainObject(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
   return prototype === null || prototype === Object.prototype;
 }

@@ -6,7 +6,7 @@ export class ConfigError extends Error {
     /**
      * - `settings`: an option or a variable is invalid.
      * - `rejected`: the server has rejected the request, for example its access key.
-     * - `refused`: the schema or the check has refused the values.
+     * - `refusedError`: the schema or the check has refused the values.
      * - `unavailable`: no server has answered in time, and there is no usable copy on disk.
      */
     readonly code: "settings" | "rejected" | "refused" | "unavailable",
@@ -16,13 +16,13 @@ export class ConfigError extends Error {
   }
 }
 
-export function refused(reason: string): ConfigError {
+export function refusedError(reason: string): ConfigError {
   return new ConfigError("refused", `The program has refused its config: ${reason}. Correct the config.`);
 }
 
-export function messageOf(error: unknown): string {
+export function errorMessage(error: unknown): string {
   // A host with several addresses fails with an AggregateError, which has no message.
-  if (error instanceof AggregateError && !error.message) return error.errors.map(messageOf).join(", ");
+  if (error instanceof AggregateError && !error.message) return error.errors.map(errorMessage).join(", ");
   const message = typeof error === "string" ? error : (error as Partial<Error> | null | undefined)?.message;
   return typeof message === "string" && message ? message : "an exception without a message";
 }

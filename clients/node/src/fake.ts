@@ -1,5 +1,5 @@
 import { BaseConfig, type ConfigOptions, type Values } from "./config.js";
-import { refused } from "./error.js";
+import { refusedError } from "./error.js";
 
 /** A `Config` for unit tests. It decodes, checks and calls listeners as a client does, without a server or a disk. */
 export class Fake<T = Values> extends BaseConfig<T> {
@@ -19,9 +19,9 @@ export class Fake<T = Values> extends BaseConfig<T> {
    */
   async set(values: object): Promise<void> {
     const snapshot = { body: JSON.stringify({ values }), revision: ++this.#revision };
-    const offered = this.#previous.then(() => this.offer(snapshot));
-    this.#previous = offered;
-    const refusal = await offered;
-    if (refusal !== undefined) throw refused(refusal);
+    const applied = this.#previous.then(() => this.apply(snapshot));
+    this.#previous = applied;
+    const refusal = await applied;
+    if (refusal !== undefined) throw refusedError(refusal);
   }
 }

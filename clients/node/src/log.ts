@@ -5,9 +5,9 @@ export interface Logger {
   error(message: string): void;
 }
 
-export type Log = (level: keyof Logger, message: string) => void;
+export type LogFunction = (level: keyof Logger, message: string) => void;
 
-export function logTo(logger: Logger | undefined): Log {
+export function createLog(logger: Logger | undefined): LogFunction {
   return (level, message) => {
     const line = `config-center: ${message}`;
     try {

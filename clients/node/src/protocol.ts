@@ -13,20 +13,20 @@ export interface RawSnapshot {
   body: string;
 }
 
-export type Outcome = { stale?: boolean; retryAfterMs?: number } & (
+export type PollResult = { stale?: boolean; retryAfterMs?: number } & (
   | { kind: "snapshot"; snapshot: RawSnapshot }
   | { kind: "unchanged" }
   | { kind: "rejection" | "failure"; message: string }
 );
 
 export function parseSnapshot(body: string): RawSnapshot | undefined {
-  const { cursor, revision, values } = parse(body);
+  const { cursor, revision, values } = parseBody(body);
   if (typeof cursor !== "string" || !cursor) return undefined;
   if (typeof values !== "object" || values === null || Array.isArray(values)) return undefined;
   return { cursor, revision: typeof revision === "number" ? revision : 0, body };
 }
 
-export function parseResponse(status: number, headers: Record<string, unknown>, body: string): Outcome {
+export function parseResponse(status: number, headers: Record<string, unknown>, body: string): PollResult {
   const stale = headers["x-config-stale"] === "true";
   const retryAfter = String(headers["retry-after"]);
   const common = { stale, retryAfterMs: /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : undefined };
@@ -34,7 +34,7 @@ export function parseResponse(status: number, headers: Record<string, unknown>, 
   if (status === 204) return { ...common, kind: "unchanged" };
   const snapshot = status === 200 && parseSnapshot(body);
   if (snapshot) return { ...common, kind: "snapshot", snapshot };
-  const message = parse(body).error?.message;
+  const message = parseBody(body).error?.message;
   if (typeof message !== "string") {
     return { ...common, kind: "failure", message: `the response is not from config-center (HTTP ${status})` };
   }
@@ -42,7 +42,7 @@ export function parseResponse(status: number, headers: Record<string, unknown>, 
   return { ...common, kind, message: `${message} (HTTP ${status})` };
 }
 
-function parse(body: string): {
+function parseBody(body: string): {
   cursor?: unknown;
   revision?: unknown;
   values?: unknown;

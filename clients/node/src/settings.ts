@@ -38,25 +38,26 @@ export interface Options<T = Values> extends ConfigOptions<T> {
   signal?: AbortSignal;
 }
 
-export type Settings = ReturnType<typeof settingsOf>;
+export type Settings = ReturnType<typeof resolveSettings>;
 
 /** Combines options, variables and defaults. Throws a `ConfigError` if they are invalid. */
-export function settingsOf<T>(application: string, options: Options<T>) {
-  const urls = listOf(options.servers, "SERVER").map(urlOf);
+export function resolveSettings<T>(application: string, options: Options<T>) {
+  const urls = listOption(options.servers, "SERVER").map(normalizeServerUrl);
   const servers = urls.length > 0 ? [...new Set(urls)].sort() : ["http://127.0.0.1:8848"];
-  const path = `/v1/merged/${namesOf(application).map(encodeURIComponent).join("/")}`;
+  const path = `/v1/merged/${parseApplication(application).map(encodeURIComponent).join("/")}`;
   const selection = {
     configs: options.configs?.length ? [...options.configs] : undefined,
     profiles: options.profiles?.length ? [...options.profiles] : undefined,
     resolve: options.resolve || undefined,
   };
-  const instance = options.instance || variable("INSTANCE") || hostname();
-  const labels = listOf(options.labels, "LABELS").join(",");
-  if (/\p{Cc}/u.test(instance + labels)) invalid("The instance or a label contains a control character. Remove it.");
+  const instance = options.instance || getEnv("INSTANCE") || hostname();
+  const labels = listOption(options.labels, "LABELS").join(",");
+  if (/\p{Cc}/u.test(instance + labels))
+    throwSettingsError("The instance or a label contains a control character. Remove it.");
   const { startTimeoutMs = 10_000 } = options;
-  if (!(startTimeoutMs > 0)) invalid("The option startTimeoutMs is invalid. Use a positive number.");
+  if (!(startTimeoutMs > 0)) throwSettingsError("The option startTimeoutMs is invalid. Use a positive number.");
 
-  const copies = options.copies || variable("COPIES") || defaultCopies();
+  const copies = options.copies || getEnv("COPIES") || defaultCopiesDir();
   const identity = JSON.stringify([servers, path, selection, instance, labels]);
   const copyName = `${createHash("sha256").update(identity).digest("hex")}.json`;
   return {
@@ -66,62 +67,65 @@ export function settingsOf<T>(application: string, options: Options<T>) {
     instance,
     labels,
     startTimeoutMs,
-    copyFile: copies === "none" ? undefined : resolve(copies, copyName),
-    token: options.token || (options.tokenFile ? undefined : variable("TOKEN")),
-    tokenFile: absolute(options.tokenFile || variable("TOKEN_FILE")),
-    caFile: absolute(options.caFile || variable("CA_FILE")),
-    certFile: absolute(options.certFile || variable("CERT_FILE")),
-    certKeyFile: absolute(options.certKeyFile || variable("CERT_KEY_FILE")),
+    copyPath: copies === "none" ? undefined : resolve(copies, copyName),
+    token: options.token || (options.tokenFile ? undefined : getEnv("TOKEN")),
+    tokenFile: absolutePath(options.tokenFile || getEnv("TOKEN_FILE")),
+    caFile: absolutePath(options.caFile || getEnv("CA_FILE")),
+    certFile: absolutePath(options.certFile || getEnv("CERT_FILE")),
+    certKeyFile: absolutePath(options.certKeyFile || getEnv("CERT_KEY_FILE")),
   };
 }
 
-export function invalid(message: string): never {
+export function throwSettingsError(message: string): never {
   throw new ConfigError("settings", message);
 }
 
-function variable(name: string): string | undefined {
+function getEnv(name: string): string | undefined {
   return process.env[`CONFIG_CENTER_${name}`] || undefined;
 }
 
-function listOf(option: readonly string[] | undefined, name: string): string[] {
-  if (option !== undefined && !Array.isArray(option)) invalid("The options servers and labels must be arrays.");
-  const items: readonly string[] = option?.length ? option : (variable(name)?.split(",") ?? []);
+function listOption(option: readonly string[] | undefined, name: string): string[] {
+  if (option !== undefined && !Array.isArray(option))
+    throwSettingsError("The options servers and labels must be arrays.");
+  const items: readonly string[] = option?.length ? option : (getEnv(name)?.split(",") ?? []);
   return items.map((item) => item.trim()).filter(Boolean);
 }
 
 // The program may change its working directory later.
-function absolute(file: string | undefined): string | undefined {
+function absolutePath(file: string | undefined): string | undefined {
   return file && resolve(file);
 }
 
-function namesOf(application: string): string[] {
+function parseApplication(application: string): string[] {
   const names = application.split("/");
   if (names.length > 3 || names.some((name) => /^\.{0,2}$/.test(name))) {
-    invalid(`The application "${application}" is invalid. Use a name such as prod/shop or prod/shop/north.`);
+    throwSettingsError(`The application "${application}" is invalid. Use a name such as prod/shop or prod/shop/north.`);
   }
   if (names.length === 1) {
-    const advice = `Use a name such as prod/${application}, or set CONFIG_CENTER_ENVIRONMENT.`;
-    names.unshift(variable("ENVIRONMENT") ?? invalid(`The application "${application}" has no environment. ${advice}`));
+    const hint = `Use a name such as prod/${application}, or set CONFIG_CENTER_ENVIRONMENT.`;
+    names.unshift(
+      getEnv("ENVIRONMENT") ?? throwSettingsError(`The application "${application}" has no environment. ${hint}`),
+    );
   }
   return names.length === 2 ? [...names, "default"] : names;
 }
 
-function urlOf(server: string): string {
+function normalizeServerUrl(server: string): string {
   // As on the command line, a host without a scheme uses http, and by default the port 8848.
-  const text = server.includes("://") ? server : `http://${server.replace(/^[^/]*/, withPort)}`;
+  const text = server.includes("://") ? server : `http://${server.replace(/^[^/]*/, withDefaultPort)}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash) {
-    const shown = server.replace(/.*@/s, "…@").replace(/\?.*/, "?…");
-    invalid(`The server "${shown}" is invalid. Use a URL such as https://config.example.com:8848.`);
+    const redacted = server.replace(/.*@/s, "…@").replace(/\?.*/, "?…");
+    throwSettingsError(`The server "${redacted}" is invalid. Use a URL such as https://config.example.com:8848.`);
   }
   return url.origin + url.pathname.replace(/\/+$/, "");
 }
 
-function withPort(host: string): string {
+function withDefaultPort(host: string): string {
   return /:\d+$/.test(host) ? host : `${host}:8848`;
 }
 
-function defaultCopies(): string {
+function defaultCopiesDir(): string {
   try {
     return join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "config-center");
   } catch {

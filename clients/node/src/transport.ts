@@ -3,13 +3,13 @@ import { readFile } from "node:fs/promises";
 import * as http from "node:http";
 import * as https from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { messageOf } from "./error.js";
-import { type Outcome, parseResponse, type Report } from "./protocol.js";
-import { invalid, type Settings } from "./settings.js";
+import { errorMessage } from "./error.js";
+import { type PollResult, parseResponse, type Report } from "./protocol.js";
+import { throwSettingsError, type Settings } from "./settings.js";
 
 const USER_AGENT = "config-center-node/2.0.0";
 const CONNECT_TIMEOUT_MS = 2000;
-const RESPONSE_TIMEOUT_MS = 5000; // in addition to the wait
+const REQUEST_TIMEOUT_MS = 5000; // in addition to the wait
 const MAX_BODY_BYTES = 256 * 2 ** 20;
 
 /** Sends one request at a time over one connection. Unlike `fetch`, node:http takes certificates and `unref`. */
@@ -23,35 +23,35 @@ export class Transport {
 
   /** Rejects with a `ConfigError` if the token or a certificate is unusable. */
   async checkCredentials(): Promise<void> {
-    await this.#token();
-    await this.#secureContext();
+    await this.#readToken();
+    await this.#loadSecureContext();
   }
 
   /** Rejects only if `signal` is aborted. Call `disconnect` before asking another server. */
-  async ask(server: string, report: Report, waitSeconds: number, signal: AbortSignal): Promise<Outcome> {
+  async poll(server: string, report: Report, waitSeconds: number, signal: AbortSignal): Promise<PollResult> {
     const { path, selection, instance, labels } = this.#settings;
     try {
       const url = new URL(server + path);
-      const token = await this.#token();
+      const token = await this.#readToken();
       // Each new agent reads the certificates again, so a renewed one is used at the latest after a failure.
       this.#agent ??=
         url.protocol === "https:"
-          ? new https.Agent({ keepAlive: true, secureContext: await this.#secureContext() })
+          ? new https.Agent({ keepAlive: true, secureContext: await this.#loadSecureContext() })
           : new http.Agent({ keepAlive: true });
       const headers = {
         "Content-Type": "application/json",
         "User-Agent": USER_AGENT,
-        "X-Config-Instance": asBytes(instance),
-        ...(labels && { "X-Config-Labels": asBytes(labels) }),
+        "X-Config-Instance": encodeHeaderValue(instance),
+        ...(labels && { "X-Config-Labels": encodeHeaderValue(labels) }),
         ...(token && { Authorization: `Bearer ${token}` }),
       };
       const body = JSON.stringify({ ...selection, ...report, wait: waitSeconds ? `${waitSeconds}s` : undefined });
       signal.throwIfAborted();
-      const timeoutMs = waitSeconds * 1000 + RESPONSE_TIMEOUT_MS;
+      const timeoutMs = waitSeconds * 1000 + REQUEST_TIMEOUT_MS;
       return await post(url, { agent: this.#agent, headers, signal }, body, timeoutMs);
     } catch (error) {
       signal.throwIfAborted();
-      return { kind: "failure", message: messageOf(error).trim() };
+      return { kind: "failure", message: errorMessage(error).trim() };
     }
   }
 
@@ -60,35 +60,39 @@ export class Transport {
     this.#agent = undefined;
   }
 
-  async #token(): Promise<string | undefined> {
-    const token = (this.#settings.token ?? (await read("token file", this.#settings.tokenFile)))?.trim();
+  async #readToken(): Promise<string | undefined> {
+    const token = (this.#settings.token ?? (await readSettingFile("token file", this.#settings.tokenFile)))?.trim();
     if (token !== undefined && !/^[!-~]+$/.test(token)) {
-      invalid("The token is empty, or contains spaces or special characters. Check the access key or the token file.");
+      throwSettingsError(
+        "The token is empty, or contains spaces or special characters. Check the access key or the token file.",
+      );
     }
     return token;
   }
 
-  async #secureContext(): Promise<SecureContext | undefined> {
-    const ca = await read("CA file", this.#settings.caFile);
-    const cert = await read("certificate file", this.#settings.certFile);
-    const key = await read("key file", this.#settings.certKeyFile);
+  async #loadSecureContext(): Promise<SecureContext | undefined> {
+    const ca = await readSettingFile("CA file", this.#settings.caFile);
+    const cert = await readSettingFile("certificate file", this.#settings.certFile);
+    const key = await readSettingFile("key file", this.#settings.certKeyFile);
     if (ca === undefined && cert === undefined && key === undefined) return undefined;
-    if (!cert !== !key) invalid("The client certificate or its key is missing. Set both files.");
+    if (!cert !== !key) throwSettingsError("The client certificate or its key is missing. Set both files.");
     try {
       if (ca !== undefined) new X509Certificate(ca); // createSecureContext ignores a file without certificates
       return createSecureContext({ ca, cert, key });
     } catch (error) {
-      invalid(`The TLS files are invalid: ${messageOf(error)}. Use PEM files, and the key of the certificate.`);
+      throwSettingsError(
+        `The TLS files are invalid: ${errorMessage(error)}. Use PEM files, and the key of the certificate.`,
+      );
     }
   }
 }
 
-function post(url: URL, options: http.RequestOptions, body: string, timeoutMs: number): Promise<Outcome> {
+function post(url: URL, options: http.RequestOptions, body: string, timeoutMs: number): Promise<PollResult> {
   const secure = url.protocol === "https:";
   const request = (secure ? https : http).request(url, { ...options, method: "POST" });
   let connectTimer: NodeJS.Timeout, responseTimer: NodeJS.Timeout;
 
-  return new Promise<Outcome>((resolve, reject) => {
+  return new Promise<PollResult>((resolve, reject) => {
     const fail = (message: string) => {
       reject(new Error(message));
       request.destroy();
@@ -125,15 +129,15 @@ function post(url: URL, options: http.RequestOptions, body: string, timeoutMs: n
   });
 }
 
-async function read(what: string, file: string | undefined): Promise<string | undefined> {
+async function readSettingFile(description: string, file: string | undefined): Promise<string | undefined> {
   try {
     return file && (await readFile(file, "utf8"));
   } catch (error) {
-    invalid(`Cannot read the ${what}: ${messageOf(error)}. Check its path and permissions.`);
+    throwSettingsError(`Cannot read the ${description}: ${errorMessage(error)}. Check its path and permissions.`);
   }
 }
 
 // Node.js sends each character of a header as one byte, and the server expects UTF-8.
-function asBytes(text: string): string {
+function encodeHeaderValue(text: string): string {
   return Buffer.from(text).toString("latin1");
 }

@@ -21,17 +21,17 @@ async function serve(t: TestContext) {
   t.after(() => server.close().closeAllConnections());
   let revision = 0;
   const next = async () => (await requests.next()).value as [IncomingMessage, ServerResponse];
-  const answer = async (values = "{}") => {
+  const respond = async (values = "{}") => {
     const [request, response] = await next();
     response.end(`{"cursor":"c${++revision}","revision":${revision},"values":${values}}`);
     return request;
   };
   const url = `http://localhost:${(server.address() as AddressInfo).port}`;
-  return { next, answer, options: { servers: [url], copies: "none", startTimeoutMs: Infinity, logger } };
+  return { next, respond, options: { servers: [url], copies: "none", startTimeoutMs: Infinity, logger } };
 }
 
-function run(t: TestContext, options: Options, then = "") {
-  const code = `require(process.argv[1]).open("prod/shop", JSON.parse(process.argv[2])).then((config) => {${then}})`;
+function run(t: TestContext, options: Options, afterOpen = "") {
+  const code = `require(process.argv[1]).open("prod/shop", JSON.parse(process.argv[2])).then((config) => {${afterOpen}})`;
   const json = JSON.stringify({ ...options, logger: undefined, startTimeoutMs: 600_000 });
   const child = spawn(process.execPath, ["-e", code, require.resolve("config-center"), json]);
   t.after(() => child.kill());
@@ -39,16 +39,16 @@ function run(t: TestContext, options: Options, then = "") {
 }
 
 test("a string gets the spelling of a number", async (t) => {
-  const { answer, options } = await serve(t);
+  const { respond, options } = await serve(t);
   const schema = z.object({ a: z.array(z.string()) });
-  void answer(String.raw`{"a":[1.10,12345678901234567890,-1E+3,false,"\"1\\",2]}`);
+  void respond(String.raw`{"a":[1.10,12345678901234567890,-1E+3,false,"\"1\\",2]}`);
   await using config = await open("prod/shop", { ...options, schema });
   assert.deepEqual(config.value.a, ["1.10", "12345678901234567890", "-1E+3", "false", '"1\\', "2"]);
 });
 
 test("headers have the version of the package and UTF-8, and a logged client shows no token", async (t) => {
-  const { answer, options } = await serve(t);
-  const request = answer();
+  const { respond, options } = await serve(t);
+  const request = respond();
   await using config = await open("prod/shop", { ...options, instance: "商店-1", token: "hunter2" });
   const { headers } = await request;
   assert.equal(headers["user-agent"], `config-center-node/${require("config-center/package.json").version}`);
@@ -75,13 +75,13 @@ test("invalid settings reject, and quote no secret", async () => {
 
 test("a signal cancels open during a request, a pause and a check", async (t) => {
   for (const during of ["request", "pause", "check"]) {
-    const { next, answer, options } = await serve(t);
+    const { next, respond, options } = await serve(t);
     const controller = new AbortController();
     const abort = () => void setImmediate(() => controller.abort(new Error(during)));
     const check = () => new Promise<void>(abort);
     if (during === "request") void next().then(abort);
     if (during === "pause") void next().then(([, response]) => response.writeHead(503, { "Retry-After": 60 }).end());
-    if (during === "check") void answer();
+    if (during === "check") void respond();
     const { signal } = controller;
     const opened = open("prod/shop", { ...options, signal, check, logger: { ...logger, warn: abort } });
     await assert.rejects(opened, { message: during });
@@ -89,23 +89,23 @@ test("a signal cancels open during a request, a pause and a check", async (t) =>
 });
 
 test("the signal has no effect on an open client, which reuses its connection", async (t) => {
-  const { answer, options } = await serve(t);
+  const { respond, options } = await serve(t);
   const controller = new AbortController();
-  const first = answer();
+  const first = respond();
   await using config = await open("prod/shop", { ...options, signal: controller.signal });
   controller.abort();
   const changed = new Promise((resolve) => config.onChange((value) => value.n && resolve(value)));
-  assert.equal((await answer('{"n":2}')).socket, (await first).socket);
+  assert.equal((await respond('{"n":2}')).socket, (await first).socket);
   assert.deepEqual(await changed, { n: 2 });
 });
 
 test("close does not wait for a check, and its value is dropped", async (t) => {
-  const { answer, options } = await serve(t);
+  const { respond, options } = await serve(t);
   let check = (): Promise<void> | void => {};
-  void answer();
+  void respond();
   const config = await open("prod/shop", { ...options, check: () => check() });
-  const checking = new Promise<() => void>((began) => (check = () => new Promise((finish) => began(finish))));
-  await answer();
+  const checking = new Promise<() => void>((started) => (check = () => new Promise((finish) => started(finish))));
+  await respond();
   const finish = await checking;
   await config.close();
   finish();
@@ -114,21 +114,21 @@ test("close does not wait for a check, and its value is dropped", async (t) => {
 });
 
 test("a pending open keeps the process alive, and a waiting client does not", async (t) => {
-  const { next, answer, options } = await serve(t);
+  const { next, respond, options } = await serve(t);
   const { child, exit } = run(t, options, "process.stdin.resume()");
   (await next())[1].writeHead(503).end();
-  await answer();
+  await respond();
   await next();
   child.stdin.end();
   assert.deepEqual(await exit, [0, null]);
 });
 
 test("a persistent client keeps the process alive until close", async (t) => {
-  const { next, answer, options } = await serve(t);
-  const then = "config.onChange(({ n }) => n && config.close().then(() => (process.exitCode = 7)))";
-  const { exit } = run(t, { ...options, persistent: true }, then);
-  await answer();
+  const { next, respond, options } = await serve(t);
+  const afterOpen = "config.onChange(({ n }) => n && config.close().then(() => (process.exitCode = 7)))";
+  const { exit } = run(t, { ...options, persistent: true }, afterOpen);
+  await respond();
   (await next())[1].writeHead(503).end();
-  await answer('{"n":2}');
+  await respond('{"n":2}');
   assert.deepEqual(await exit, [7, null]);
 });

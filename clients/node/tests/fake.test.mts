@@ -17,7 +17,7 @@ const valibot = v.object({
 });
 type Shop = z.output<typeof zod>;
 
-async function reasonOf(refused: Promise<unknown>): Promise<string | undefined> {
+async function refusalReason(refused: Promise<unknown>): Promise<string | undefined> {
   const error = await refused.catch((error: unknown) => error);
   assert(error instanceof ConfigError && error.code === "refused");
   return /^The program has refused its config: (.*)\. Correct the config\.$/.exec(error.message)?.[1];
@@ -33,7 +33,7 @@ for (const [name, schema] of Object.entries({ zod, valibot })) {
     const { value } = await Fake.open<Shop>({ greeting: null, pool: { size: null }, hosts: null }, { schema });
     assert.deepEqual(value, { greeting: "", pool: { size: 1 }, hosts: [] });
     const refused = Fake.open<Shop>({ hosts: [null] }, { schema });
-    assert.equal(await reasonOf(refused), "hosts.0 is invalid (expected string)");
+    assert.equal(await refusalReason(refused), "hosts.0 is invalid (expected string)");
   });
 
   test(`${name}: a string takes a number or a boolean`, async () => {
@@ -43,26 +43,26 @@ for (const [name, schema] of Object.entries({ zod, valibot })) {
 
   test(`${name}: a reason names the key and not the value`, async () => {
     const refused = Fake.open<Shop>({ greeting: 1, pool: { size: "hunter2" } }, { schema });
-    assert.equal(await reasonOf(refused), "pool.size is invalid (expected number)");
+    assert.equal(await refusalReason(refused), "pool.size is invalid (expected number)");
   });
 }
 
 test("a reason has no value from a custom message, an exception or a parsed string", async () => {
-  const reason = (key: z.ZodType) => reasonOf(Fake.open({ key: "hunter2" }, { schema: z.object({ key }) }));
+  const reason = (key: z.ZodType) => refusalReason(Fake.open({ key: "hunter2" }, { schema: z.object({ key }) }));
   assert.equal(await reason(z.url({ error: (issue) => `${issue.input}?` })), "key is invalid (invalid_format)");
   assert.equal(await reason(z.string().transform(BigInt)), "the schema has thrown SyntaxError");
   const parsed = z.string().transform((text): unknown => ({ [text]: "" }));
   assert.equal(await reason(parsed.pipe(z.record(z.string(), z.number()))), "key is invalid (expected number)");
-  assert.equal(await reasonOf(Fake.open({}, { schema: v.object({ port: v.number() }) })), "port is missing");
+  assert.equal(await refusalReason(Fake.open({}, { schema: v.object({ port: v.number() }) })), "port is missing");
 });
 
 test("a number does not become a string to pass another rule", async () => {
   const schema = z.object({ port: z.unknown().refine((port) => port !== 0) });
-  assert.equal(await reasonOf(Fake.open({ port: 0 }, { schema })), "port is invalid (custom)");
+  assert.equal(await refusalReason(Fake.open({ port: 0 }, { schema })), "port is invalid (custom)");
 });
 
 test("a check refuses by throwing or rejecting, and its reason is cut between characters", async () => {
-  const reason = (check: () => void) => reasonOf(Fake.open({}, { check }));
+  const reason = (check: () => void) => refusalReason(Fake.open({}, { check }));
   assert.equal(await reason(() => assert.fail("too small")), "too small");
   assert.equal(await reason(() => Promise.reject(new Error(`a${"😀".repeat(99)}`))), `a${"😀".repeat(74)}`);
   assert.equal(await reason(() => Promise.reject(Object.create(null))), "an exception without a message");
@@ -85,7 +85,7 @@ test("changes keep their order with an asynchronous schema, and a refusal keeps 
   const fake = await Fake.open({ n: 0 }, { schema: v.objectAsync({ n: v.pipeAsync(v.number(), slowForOne) }) });
   const seen: number[] = [];
   fake.onChange(({ n }) => seen.push(n));
-  await Promise.all([fake.set({ n: 1 }), fake.set({ n: 2 }), reasonOf(fake.set({ n: 3 }))]);
+  await Promise.all([fake.set({ n: 1 }), fake.set({ n: 2 }), refusalReason(fake.set({ n: 3 }))]);
   assert.deepEqual(seen, [0, 1, 2]);
   assert.deepEqual(fake.snapshot, { value: { n: 2 }, revision: 3 });
 });

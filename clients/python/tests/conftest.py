@@ -17,22 +17,22 @@ class Handler(BaseHTTPRequestHandler):
         with server.changed:
             server.requests.append({**body, "port": self.client_address[1]})
             server.changed.notify_all()
-            server.changed.wait_for(lambda: server.ended or server.has_news(body))
+            server.changed.wait_for(lambda: server.stopped or server.has_update(body))
             document = {"cursor": str(server.revision), "revision": server.revision, "values": server.values}
         content = json.dumps(document).encode()
         self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(content), content))
-        self.close_connection = server.ended
+        self.close_connection = server.stopped
 
 
-class Server(ThreadingHTTPServer):
+class FakeServer(ThreadingHTTPServer):
     """Just enough of a server for threads, asyncio and fork. tests/conformance tests the protocol."""
 
     def __init__(self):
         super().__init__(("127.0.0.1", 0), Handler)
         self.changed = threading.Condition()
-        self.requests, self.revision, self.values, self.ended = [], 0, None, False
+        self.requests, self.revision, self.values, self.stopped = [], 0, None, False
 
-    def has_news(self, body):
+    def has_update(self, body):
         return self.revision and ("wait" not in body or body["after"] != str(self.revision))
 
     def publish(self, **values):
@@ -40,11 +40,11 @@ class Server(ThreadingHTTPServer):
             self.revision, self.values = self.revision + 1, values
             self.changed.notify_all()
 
-    def wait_for(self, count=1, **members):
+    def wait_for(self, count=1, **fields):
         """Returns the requests with these members, as soon as there are `count` of them."""
 
         def matching():
-            return [request for request in self.requests if members.items() <= request.items()]
+            return [request for request in self.requests if fields.items() <= request.items()]
 
         with self.changed:
             assert self.changed.wait_for(lambda: len(matching()) >= count, TIMEOUT)
@@ -55,7 +55,7 @@ class Server(ThreadingHTTPServer):
 
 
 @pytest.fixture(autouse=True)
-def variables(monkeypatch, tmp_path):
+def clean_environment(monkeypatch, tmp_path):
     for name in [name for name in os.environ if name.startswith("CONFIG_CENTER_")]:
         monkeypatch.delenv(name)
     monkeypatch.setenv("CONFIG_CENTER_COPIES", str(tmp_path / "copies"))
@@ -63,13 +63,13 @@ def variables(monkeypatch, tmp_path):
 
 @pytest.fixture
 def server(monkeypatch):
-    with Server() as server:
+    with FakeServer() as server:
         threading.Thread(target=server.serve_forever, args=[0.02], daemon=True).start()
         monkeypatch.setenv("CONFIG_CENTER_SERVER", f"http://localhost:{server.server_port}")
         # No timeout expires during a test: only the event that it tests can end a request.
-        monkeypatch.setattr("config_center._servers.REQUEST_TIMEOUT", 10 * TIMEOUT)
+        monkeypatch.setattr("config_center._server_pool.REQUEST_TIMEOUT", 10 * TIMEOUT)
         yield server
         with server.changed:
-            server.ended = True
+            server.stopped = True
             server.changed.notify_all()
         server.shutdown()

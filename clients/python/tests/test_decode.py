@@ -11,8 +11,8 @@ from typing import Annotated, Any, Literal, NewType, Optional
 import pytest
 
 from config_center import Fake, RefusedError, SettingsError
-from config_center._decode import decoder
-from config_center._document import parse
+from config_center._decode import make_decoder
+from config_center._snapshot import parse_snapshot
 
 
 class Level(enum.Enum):
@@ -72,8 +72,8 @@ def holder(kind):
     ],
 )
 def test_types(kind, text, expected):
-    values = parse(b'{"cursor": "c", "values": {"key": %s}}' % text.encode()).values
-    value = decoder(holder(kind))(values).key
+    values = parse_snapshot(b'{"cursor": "c", "values": {"key": %s}}' % text.encode()).values
+    value = make_decoder(holder(kind))(values).key
     assert (value, type(value)) == (expected, type(expected))
 
 

@@ -14,8 +14,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "config_center/detail/connection.h"
 #include "config_center/detail/decoder.h"
+#include "config_center/detail/watcher.h"
 #include "config_center/options.h"
 
 namespace config_center {
@@ -72,7 +72,7 @@ class Client {
   Client& operator=(Client other) noexcept {
     close();
     state_.swap(other.state_);
-    connection_.swap(other.connection_);
+    watcher_.swap(other.watcher_);
     return *this;
   }
   ~Client() { close(); }
@@ -96,14 +96,14 @@ class Client {
   Subscription on_change(std::function<void(const T&)> listener) const {
     const std::lock_guard lock(state_->listeners_mutex);
     const auto id = state_->next_id++;
-    const auto added = std::make_shared<Listener>(std::move(listener));
-    state_->listeners.emplace(id, added);
+    const auto entry = std::make_shared<Listener>(std::move(listener));
+    state_->listeners.emplace(id, entry);
     Subscription subscription([weak = std::weak_ptr(state_), id] {
-      if (const auto state = weak.lock()) state->remove(id);
+      if (const auto state = weak.lock()) state->remove_listener(id);
     });
-    const auto outer = state_->subscriber.exchange(std::this_thread::get_id());
-    state_->call(*added, *get());
-    state_->subscriber = outer;
+    const auto previous_thread = state_->subscribing_thread.exchange(std::this_thread::get_id());
+    state_->call_listener(*entry, *get());
+    state_->subscribing_thread = previous_thread;
     return subscription;
   }
 
@@ -113,13 +113,13 @@ class Client {
     if (!state_) return;
     state_->closed = true;
     std::unique_lock lock(state_->mutex);
-    if (state_->subscriber == std::this_thread::get_id()) {
+    if (state_->subscribing_thread == std::this_thread::get_id()) {
       // The client's thread can be waiting for this listener, so only the destructor waits for that thread.
-      if (connection_) connection_->stop();
+      if (watcher_) watcher_->stop();
       return;
     }
-    const auto connection = std::move(connection_);
-    lock.unlock();  // The destructor of the connection waits for listeners, which can call get().
+    const auto watcher = std::move(watcher_);
+    lock.unlock();  // The destructor of the watcher waits for listeners, which can call get().
   }
 
  private:
@@ -132,15 +132,16 @@ class Client {
   struct State {
     explicit State(const Options<T>& options) : check(options.check), logger(options.logger) {}
 
-    // See detail::Apply.
-    std::string apply(const detail::Document& document) {
+    // See detail::ApplyCallback.
+    std::string apply(const detail::RawSnapshot& raw) {
       std::shared_ptr<const Snapshot<T>> next;
       try {
-        next = std::make_shared<Snapshot<T>>(Snapshot<T>{detail::Decoder<T>(document.body).decode(), document.revision,
-                                                         document.secret, document.sources});
-        if (const auto reason = check ? check(next->value) : ""; !reason.empty()) return detail::shorten(reason);
+        next = std::make_shared<Snapshot<T>>(
+            Snapshot<T>{detail::Decoder<T>(raw.body).decode(), raw.revision, raw.secret, raw.sources});
+        if (const auto reason = check ? check(next->value) : ""; !reason.empty())
+          return detail::truncate_reason(reason);
       } catch (...) {
-        return detail::shorten(detail::exception_message());
+        return detail::truncate_reason(detail::current_exception_message());
       }
       const std::lock_guard lock(listeners_mutex);
       auto old = next;  // The old value is destroyed after the readers' mutex is released.
@@ -150,20 +151,20 @@ class Client {
       }
       // A copy, because a listener can add and remove listeners.
       for (const auto& [id, listener] : Listeners(listeners)) {
-        if (!closed && listeners.count(id)) call(*listener, next->value);
+        if (!closed && listeners.count(id)) call_listener(*listener, next->value);
       }
       return "";
     }
 
-    void call(const Listener& listener, const T& value) const {
+    void call_listener(const Listener& listener, const T& value) const {
       try {
         listener(value);
       } catch (...) {
-        detail::log(logger, Level::warning, "A listener failed: " + detail::exception_message());
+        detail::log(logger, Level::warning, "A listener failed: " + detail::current_exception_message());
       }
     }
 
-    void remove(std::uint64_t id) {
+    void remove_listener(std::uint64_t id) {
       const std::lock_guard lock(listeners_mutex);
       const auto removed = listeners.extract(id);  // Its destructor can remove further listeners.
     }
@@ -172,9 +173,10 @@ class Client {
     const Logger logger;
 
     std::atomic<bool> closed = false;
-    std::atomic<std::thread::id> subscriber{std::thread::id()};  // The thread that runs a listener in on_change().
+    std::atomic<std::thread::id> subscribing_thread{
+        std::thread::id()};  // The thread that runs a listener in on_change().
 
-    std::mutex mutex;  // Guards current and connection_. It is held only to copy a pointer.
+    std::mutex mutex;  // Guards current and watcher_. It is held only to copy a pointer.
     std::shared_ptr<const Snapshot<T>> current;
 
     using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
@@ -186,14 +188,14 @@ class Client {
   explicit Client(const Options<T>& options) : state_(std::make_shared<State>(options)) {}
 
   std::shared_ptr<State> state_;
-  std::unique_ptr<detail::Connection> connection_;
+  std::unique_ptr<detail::Watcher> watcher_;
 };
 
 template <class T>
 Client<T> open(const std::string& application, const Options<T>& options) {
   Client<T> client(options);
-  client.connection_ = std::make_unique<detail::Connection>(
-      application, options, [state = client.state_](const auto& document) { return state->apply(document); });
+  client.watcher_ = std::make_unique<detail::Watcher>(
+      application, options, [state = client.state_](const auto& raw) { return state->apply(raw); });
   return client;
 }
 
@@ -215,10 +217,10 @@ class Fake : public Client<T> {
   void set(const nlohmann::json& values) {
     const auto state = this->state_;
     const std::lock_guard lock(state->listeners_mutex);
-    detail::Document document;
-    document.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
-    document.revision = ++revision_;
-    if (const auto reason = state->apply(document); !reason.empty()) throw Error(Error::Kind::refused, reason);
+    detail::RawSnapshot raw;
+    raw.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
+    raw.revision = ++revision_;
+    if (const auto reason = state->apply(raw); !reason.empty()) throw Error(Error::Kind::refused, reason);
   }
 
  private:

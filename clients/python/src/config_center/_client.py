@@ -10,8 +10,8 @@ from collections.abc import AsyncGenerator, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Generic, TypeVar
 
-from ._decode import Number, decoder, reason_of
-from ._document import Document
+from ._decode import RawNumber, make_decoder, refusal_reason
+from ._snapshot import RawSnapshot
 from ._errors import CALLBACK_ERRORS, RefusedError
 from ._settings import LOGGER
 
@@ -33,7 +33,7 @@ class Snapshot(Generic[T]):
 
 @dataclass(eq=False)
 class _Listener(Generic[T]):
-    function: Callable[[T], object]
+    callback: Callable[[T], object]
     seen: Snapshot[T] | None = None
     lock: threading.RLock = field(default_factory=threading.RLock)
 
@@ -52,7 +52,7 @@ class Client(Generic[T]):
     def __init__(self, type: type[T], check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
             raise TypeError("The check is a coroutine function, and would never run. Use a plain function.")
-        self._decode = decoder(type)
+        self._decode = make_decoder(type)
         self._check = check
         self._logger = logger
         self._closed = False
@@ -75,7 +75,7 @@ class Client(Generic[T]):
                 self._listeners.remove(entry)
 
         self._listeners.append(entry)
-        self._call(entry)
+        self._call_listener(entry)
         return remove
 
     async def watch(self) -> AsyncGenerator[T, None]:
@@ -125,31 +125,31 @@ class Client(Generic[T]):
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
 
-    def _accept(self, document: Document) -> None:
-        """Makes the document the current value, or raises RefusedError."""
+    def _apply(self, raw: RawSnapshot) -> None:
+        """Makes the snapshot the current value, or raises RefusedError."""
         try:
-            value = self._decode(document.values)
+            value = self._decode(raw.values)
             if self._check and self._check(value) is False:
                 raise ValueError("the check returned False")
         except CALLBACK_ERRORS as error:
-            raise RefusedError(reason_of(error)) from None  # the cause can quote values
+            raise RefusedError(refusal_reason(error)) from None  # the cause can quote values
         if not self._closed:
-            self.value, self.snapshot = value, Snapshot(value, document.revision, document.sources, document.secret)
+            self.value, self.snapshot = value, Snapshot(value, raw.revision, raw.sources, raw.secret)
 
     def _notify(self) -> None:
         for wake in self._wakeups.copy():
             wake()
         for listener in self._listeners.copy():
-            self._call(listener)
+            self._call_listener(listener)
 
-    def _call(self, listener: _Listener[T]) -> None:
+    def _call_listener(self, listener: _Listener[T]) -> None:
         with listener.lock:
             snapshot = self.snapshot
             if listener.seen is snapshot or (self._closed and listener.seen) or listener not in self._listeners:
                 return
             listener.seen = snapshot
             try:
-                listener.function(snapshot.value)
+                listener.callback(snapshot.value)
             except CALLBACK_ERRORS:
                 self._logger.exception("A listener failed at revision %d", snapshot.revision)
 
@@ -175,8 +175,8 @@ class Fake(Client[T]):
 
     def set(self, values: Mapping[str, Any]) -> None:
         """Replaces all values, and calls the listeners before it returns. RefusedError keeps the old value."""
-        received = json.loads(json.dumps(dict(values)), parse_float=Number)
+        received = json.loads(json.dumps(dict(values)), parse_float=RawNumber)
         with self._lock:
             self._revision += 1
-            self._accept(Document(b"", "", self._revision, (), False, received))
+            self._apply(RawSnapshot(b"", "", self._revision, (), False, received))
             self._notify()

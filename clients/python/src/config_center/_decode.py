@@ -14,10 +14,10 @@ from typing import Any, TypeVar
 from ._errors import SettingsError
 
 T = TypeVar("T")
-Decode = Callable[[Any, str], Any]  # gets a JSON value and its key
+Decoder = Callable[[Any, str], Any]  # gets a JSON value and its key
 
 
-class Number(float):
+class RawNumber(float):
     """A JSON number that keeps its spelling, so that `version=1.10` can still become a text."""
 
     text: str
@@ -26,15 +26,15 @@ class Number(float):
         self.text = text
 
 
-class Mismatch(ValueError):
+class DecodeError(ValueError):
     """A value does not fit its type."""
 
 
-class Unchanged(dict[str, Any]):
-    """The type for values that keep their Numbers, because they are decoded later."""
+class RawValues(dict[str, Any]):
+    """The type for values that keep their RawNumbers, because they are decoded later."""
 
 
-def decoder(kind: type[T]) -> Callable[[dict[str, Any]], T]:
+def make_decoder(kind: type[T]) -> Callable[[dict[str, Any]], T]:
     """Inspects the whole type now, so that an unsupported field fails the start instead of a later change."""
     origin = typing.get_origin(kind) or kind
     if origin in _SCALARS or origin in _COLLECTIONS:
@@ -43,32 +43,32 @@ def decoder(kind: type[T]) -> Callable[[dict[str, Any]], T]:
     return lambda values: typing.cast(T, decode(values, ""))
 
 
-def reason_of(error: BaseException) -> str:
+def refusal_reason(error: BaseException) -> str:
     if type(error).__name__ == "ValidationError" and type(error).__module__.startswith("pydantic_core"):
-        from ._pydantic import describe
+        from ._pydantic import format_validation_error
 
-        return describe(error, "")
+        return format_validation_error(error, "")
     if isinstance(error, ValueError) and str(error):
         return str(error)
     return f"{type(error).__name__}: {error}".removesuffix(": ")
 
 
-def spelling(raw: Any) -> str | None:
+def scalar_text(raw: Any) -> str | None:
     """The text of a string, a number or a boolean."""
     if isinstance(raw, bool):
         return "true" if raw else "false"
-    if isinstance(raw, Number):
+    if isinstance(raw, RawNumber):
         return raw.text
     return str(raw) if isinstance(raw, str | int | float) else None
 
 
-def plain(raw: Any) -> Any:
+def to_builtin(raw: Any) -> Any:
     """A deep copy with built-in types only."""
     if isinstance(raw, dict):
-        return {name: plain(item) for name, item in raw.items()}
+        return {name: to_builtin(item) for name, item in raw.items()}
     if isinstance(raw, list):
-        return [plain(item) for item in raw]
-    return float(raw) if isinstance(raw, Number) else raw
+        return [to_builtin(item) for item in raw]
+    return float(raw) if isinstance(raw, RawNumber) else raw
 
 
 def _is_number(raw: Any) -> bool:
@@ -77,11 +77,11 @@ def _is_number(raw: Any) -> bool:
 
 # For each type: what the value must be, and a conversion that returns None or raises if it is not.
 _SCALARS: dict[Any, tuple[str, Callable[[Any], Any]]] = {
-    str: ("a text", spelling),
+    str: ("a text", scalar_text),
     bool: ("true or false", lambda raw: raw if isinstance(raw, bool) else None),
     int: ("an integer", lambda raw: int(raw) if _is_number(raw) and raw == int(raw) else None),
     float: ("a number", lambda raw: float(raw) if _is_number(raw) else None),
-    decimal.Decimal: ("a number", lambda raw: decimal.Decimal(spelling(raw) or "")),
+    decimal.Decimal: ("a number", lambda raw: decimal.Decimal(scalar_text(raw) or "")),
     pathlib.Path: ("a path", pathlib.Path),
     datetime.date: ("a date such as 2030-12-31", datetime.date.fromisoformat),
     datetime.time: ("a time such as 23:59:00", datetime.time.fromisoformat),
@@ -93,126 +93,132 @@ _SCALARS: dict[Any, tuple[str, Callable[[Any], Any]]] = {
 _COLLECTIONS = {list: list, abc.Sequence: list, tuple: tuple, set: set, frozenset: frozenset, abc.Set: frozenset}
 
 
-def _compile(kind: Any, known: dict[type, Decode]) -> Decode:
+def _compile(kind: Any, cache: dict[type, Decoder]) -> Decoder:
     origin, arguments = typing.get_origin(kind) or kind, typing.get_args(kind)
     if kind is Any or kind is object:
-        return lambda raw, key: plain(raw)
-    if kind is Unchanged:
-        return lambda raw, key: Unchanged(raw)
+        return lambda raw, key: to_builtin(raw)
+    if kind is RawValues:
+        return lambda raw, key: RawValues(raw)
     if isinstance(kind, typing.NewType):
-        return _compile(kind.__supertype__, known)
+        return _compile(kind.__supertype__, cache)
     if hasattr(origin, "__pydantic_validator__"):
         from ._pydantic import model_decoder
 
         return model_decoder(kind)
     if origin in _SCALARS:
-        return _scalar(*_SCALARS[origin])
+        return _scalar_decoder(*_SCALARS[origin])
     if origin is typing.Literal:
-        return _choice({spelling(getattr(value, "value", value)): value for value in arguments})
+        return _choice_decoder({scalar_text(getattr(value, "value", value)): value for value in arguments})
     if isinstance(kind, enum.EnumMeta):
         members: dict[Any, Any] = dict(kind.__members__)
-        return _choice({spelling(member.value): member for member in members.values()}, members)
+        return _choice_decoder({scalar_text(member.value): member for member in members.values()}, members)
     if is_union(kind):
-        return _union({member: _compile(member, known) for member in arguments if member is not type(None)}, arguments)
+        return _union_decoder(
+            {member: _compile(member, cache) for member in arguments if member is not type(None)}, arguments
+        )
     if origin is tuple and arguments and arguments[-1] is not ...:
-        return _tuple([_compile(item, known) for item in arguments])
+        return _tuple_decoder([_compile(item, cache) for item in arguments])
     if origin in _COLLECTIONS:
-        return _collection(_COLLECTIONS[origin], _compile(arguments[0] if arguments else Any, known))
+        return _collection_decoder(_COLLECTIONS[origin], _compile(arguments[0] if arguments else Any, cache))
     if origin in (dict, abc.Mapping):
         name, item = arguments or (str, Any)
-        return _map(_scalar("an integer key", int) if name is int else _compile(name, known), _compile(item, known))
+        return _map_decoder(
+            _scalar_decoder("an integer key", int) if name is int else _compile(name, cache), _compile(item, cache)
+        )
     if isinstance(kind, type) and dataclasses.is_dataclass(kind):
-        return known.get(kind) or _dataclass(kind, known)
+        return cache.get(kind) or _dataclass_decoder(kind, cache)
     raise SettingsError(f"Cannot decode into {kind!r}. Use a type that the README lists, or a pydantic model.")
 
 
-def _scalar(expected: str, convert: Callable[[Any], Any]) -> Decode:
+def _scalar_decoder(expected: str, convert: Callable[[Any], Any]) -> Decoder:
     def decode(raw: Any, key: str) -> Any:
         try:
             value = convert(raw)
         except (ValueError, TypeError, ArithmeticError):
             value = None
         if value is None:
-            raise Mismatch(f"{key} must be {expected}")
+            raise DecodeError(f"{key} must be {expected}")
         return value
 
     return decode
 
 
-def _choice(choices: dict[str | None, Any], aliases: dict[str | None, Any] | None = None) -> Decode:
+def _choice_decoder(choices: dict[str | None, Any], aliases: dict[str | None, Any] | None = None) -> Decoder:
     choices.pop(None, None)
     accepted = {**(aliases or {}), **choices}
-    return _scalar(f"one of {', '.join(map(str, choices or accepted))}", lambda raw: accepted.get(spelling(raw)))
+    return _scalar_decoder(
+        f"one of {', '.join(map(str, choices or accepted))}", lambda raw: accepted.get(scalar_text(raw))
+    )
 
 
-def _union(members: dict[Any, Decode], arguments: tuple[Any, ...]) -> Decode:
+def _union_decoder(members: dict[Any, Decoder], arguments: tuple[Any, ...]) -> Decoder:
     def decode(raw: Any, key: str) -> Any:
         if raw is None and type(None) in arguments:
             return None
-        problems = []
+        errors = []
         # First the value's own type. Last str, because it takes any scalar.
         for member in sorted(members, key=lambda member: (member is not type(raw), member is str)):
             try:
                 return members[member](raw, key)
-            except Mismatch as problem:
-                problems.append(problem)
-        raise problems[0]
+            except DecodeError as error:
+                errors.append(error)
+        raise errors[0]
 
     return decode
 
 
-def _tuple(items: list[Decode]) -> Decode:
+def _tuple_decoder(items: list[Decoder]) -> Decoder:
     def decode(raw: Any, key: str) -> Any:
         if not isinstance(raw, list) or len(raw) != len(items):
-            raise Mismatch(f"{key} must be a list of {len(items)} items")
+            raise DecodeError(f"{key} must be a list of {len(items)} items")
         return tuple(item(raw[index], f"{key}[{index}]") for index, item in enumerate(items))
 
     return decode
 
 
-def _collection(make: Callable[[Any], Any], item: Decode) -> Decode:
+def _collection_decoder(factory: Callable[[Any], Any], item: Decoder) -> Decoder:
     def decode(raw: Any, key: str) -> Any:
         if not isinstance(raw, list):
-            raise Mismatch(f"{key} must be a list")
-        return make(item(value, f"{key}[{index}]") for index, value in enumerate(raw))
+            raise DecodeError(f"{key} must be a list")
+        return factory(item(value, f"{key}[{index}]") for index, value in enumerate(raw))
 
     return decode
 
 
-def _map(name: Decode, item: Decode) -> Decode:
+def _map_decoder(name: Decoder, item: Decoder) -> Decoder:
     def decode(raw: Any, key: str) -> Any:
         if not isinstance(raw, dict):
-            raise Mismatch(f"{key} must be a map")
-        return {name(text, join(key, text)): item(value, join(key, text)) for text, value in raw.items()}
+            raise DecodeError(f"{key} must be a map")
+        return {name(text, join_key(key, text)): item(value, join_key(key, text)) for text, value in raw.items()}
 
     return decode
 
 
-def _dataclass(kind: Any, known: dict[type, Decode]) -> Decode:
+def _dataclass_decoder(kind: Any, cache: dict[type, Decoder]) -> Decoder:
     def decode(raw: Any, key: str) -> Any:
         if not isinstance(raw, dict):
-            raise Mismatch(f"{key} must be a map")
+            raise DecodeError(f"{key} must be a map")
         arguments = {}
         for field, decode_field in fields:
             name, hint = field.metadata.get("key", field.name), hints[field.name]
             required = field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
             nullable = hint is Any or (type(None) in typing.get_args(hint) and is_union(hint))
             if raw.get(name) is not None:
-                arguments[field.name] = decode_field(raw[name], join(key, name))
+                arguments[field.name] = decode_field(raw[name], join_key(key, name))
             elif nullable and (required or name in raw):
                 arguments[field.name] = None
             elif required and dataclasses.is_dataclass(hint):  # its fields can have defaults
-                arguments[field.name] = decode_field({}, join(key, name))
+                arguments[field.name] = decode_field({}, join_key(key, name))
             elif required:
-                raise Mismatch(f"{join(key, name)} is missing")
+                raise DecodeError(f"{join_key(key, name)} is missing")
         return kind(**arguments)
 
-    known[kind] = decode  # a type can contain itself
+    cache[kind] = decode  # a type can contain itself
     try:
         hints = typing.get_type_hints(kind)
     except NameError as error:
         raise SettingsError(f"Cannot decode into {kind!r}: {error}. Define the types at module level.") from None
-    fields = [(field, _compile(hints[field.name], known)) for field in dataclasses.fields(kind) if field.init]
+    fields = [(field, _compile(hints[field.name], cache)) for field in dataclasses.fields(kind) if field.init]
     return decode
 
 
@@ -220,5 +226,5 @@ def is_union(kind: Any) -> bool:
     return typing.get_origin(kind) in (typing.Union, types.UnionType)
 
 
-def join(key: str, name: str) -> str:
+def join_key(key: str, name: str) -> str:
     return f"{key}.{name}" if key else name

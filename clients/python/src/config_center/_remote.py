@@ -11,10 +11,10 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
 from ._client import Client, T
-from ._connection import CONNECT_TIMEOUT
-from ._document import Copy, Document
+from ._transport import CONNECT_TIMEOUT
+from ._snapshot import DiskCopy, RawSnapshot
 from ._errors import RefusedError, RejectedError, UnavailableError
-from ._servers import REQUEST_TIMEOUT, Reply, Servers
+from ._server_pool import REQUEST_TIMEOUT, PollResult, ServerPool
 from ._settings import Options, Settings
 
 if TYPE_CHECKING:
@@ -55,11 +55,11 @@ class _RemoteClient(Client[T]):
     def __init__(self, settings: Settings, type: type[T], check: Callable[[T], object] | None) -> None:
         super().__init__(type, check, settings.logger)
         self._settings = settings
-        self._name = settings.application
-        self._copy = Copy(settings)
-        self._servers = Servers(settings)
+        self._application = settings.application
+        self._copy = DiskCopy(settings)
+        self._pool = ServerPool(settings)
         self._report: dict[str, str | None] = {}  # replaced as a whole, so a fork never sees half of it
-        self._logged: dict[str, set[str | None]] = {}  # errors by kind, since the last good response
+        self._logged_errors: dict[str, set[str | None]] = {}  # errors by kind, since the last good response
 
     def start(self) -> None:
         # Runs in the caller's thread: a program often opens its client during an import, and a check in another
@@ -68,134 +68,136 @@ class _RemoteClient(Client[T]):
             self._settings.headers()  # invalid files fail now, instead of after the start timeout
             if any(url.scheme == "https" for url in self._settings.servers):
                 self._settings.tls_context()
-            self._load()
+            self._initialize()
             self._start_thread()
         except BaseException:
-            self._servers.connection.close()
+            self._pool.transport.close()
             raise
 
     def abort(self) -> None:
         super().close()
-        self._servers.connection.abort()
+        self._pool.transport.abort()
 
     def close(self) -> None:
         self.abort()
         if self._thread is not threading.current_thread():
             self._thread.join(1)  # lets it finish the copy before the program ends
 
-    def _load(self) -> None:
+    def _initialize(self) -> None:
         copy = self._copy.load()
         try:
-            document = self._first_document(copy.cursor if copy else None)
+            snapshot = self._fetch_initial_snapshot(copy.cursor if copy else None)
         except UnavailableError:
-            if not copy or not self._accept_copy(copy):
+            if not copy or not self._start_from_copy(copy):
                 raise
             self._report = {"after": copy.cursor, "applied": copy.cursor}
             return
         try:
-            self._accept(document)
+            self._apply(snapshot)
         except RefusedError as error:
-            self._report = {"after": document.cursor, "refusal": error.reason}
-            if not copy or not self._accept_copy(copy):
-                self._servers.ask(self._report, wait=False, deadline=time.monotonic() + REQUEST_TIMEOUT)
+            self._report = {"after": snapshot.cursor, "refusal": error.reason}
+            if not copy or not self._start_from_copy(copy):
+                self._pool.poll(self._report, wait=False, deadline=time.monotonic() + REQUEST_TIMEOUT)
                 raise
             self._report["applied"] = copy.cursor
-            self._log_refusal(document, error)
+            self._log_refusal(snapshot, error)
         else:
-            self._report = {"after": document.cursor, "applied": document.cursor}
-            self._copy.save(document)
+            self._report = {"after": snapshot.cursor, "applied": snapshot.cursor}
+            self._copy.save(snapshot)
 
-    def _first_document(self, after: str | None) -> Document:
+    def _fetch_initial_snapshot(self, after: str | None) -> RawSnapshot:
         timeout = self._settings.start_timeout
         deadline = time.monotonic() + timeout
-        document = error = None
-        while reply := self._servers.ask({"after": after}, wait=False, deadline=deadline):
-            if reply.rejected:
+        snapshot = error = None
+        while result := self._pool.poll({"after": after}, wait=False, deadline=deadline):
+            if result.rejected:
                 raise RejectedError(
-                    f"Cannot read {self._name}: {reply.error}. "
+                    f"Cannot read {self._application}: {result.error}. "
                     "Check CONFIG_CENTER_TOKEN and the name of the application."
                 )
-            if error and reply.error and time.monotonic() >= deadline:
+            if error and result.error and time.monotonic() >= deadline:
                 break  # a request that the deadline cut short explains nothing
-            self._log(reply)
-            error = reply.error
-            if reply.document:
-                document, after = reply.document, reply.document.cursor
-            if (reply.document and not reply.stale) or (document and self._servers.all_asked()):
+            self._log_result(result)
+            error = result.error
+            if result.snapshot:
+                snapshot, after = result.snapshot, result.snapshot.cursor
+            if (result.snapshot and not result.stale) or (snapshot and self._pool.all_tried()):
                 break
-        if not document:
+        if not snapshot:
             raise UnavailableError(
-                f"Cannot read {self._name} within {timeout:g} s: {error or 'timed out'}. "
+                f"Cannot read {self._application} within {timeout:g} s: {error or 'timed out'}. "
                 "Check CONFIG_CENTER_SERVER and the servers."
             )
-        return document
+        return snapshot
 
-    def _accept_copy(self, copy: Document) -> bool:
+    def _start_from_copy(self, copy: RawSnapshot) -> bool:
         if self._closed:
             return False
         try:
-            self._accept(copy)
+            self._apply(copy)
         except RefusedError as error:
-            self._logger.warning("%s: refused the copy on disk: %s", self._name, error.reason)
+            self._logger.warning("%s: refused the copy on disk: %s", self._application, error.reason)
             return False
-        self._logger.warning("%s: starting with the copy on disk, of revision %d", self._name, copy.revision)
+        self._logger.warning("%s: starting with the copy on disk, of revision %d", self._application, copy.revision)
         return True
 
     def _start_thread(self) -> None:
-        self._thread = threading.Thread(target=self._follow, args=[self._servers], name="config-center", daemon=True)
-        _running.add(self)
+        self._thread = threading.Thread(target=self._run, args=[self._pool], name="config-center", daemon=True)
+        _running_clients.add(self)
         self._thread.start()
 
-    def _follow(self, servers: Servers) -> None:
+    def _run(self, pool: ServerPool) -> None:
         try:
             self._notify()  # a fork can come between a change and its listeners
-            while reply := servers.ask(self._report, wait=True):
-                self._log(reply)
-                if reply.document and reply.document.cursor != self._report["after"]:
-                    self._apply(reply.document)
+            while result := pool.poll(self._report, wait=True):
+                self._log_result(result)
+                if result.snapshot and result.snapshot.cursor != self._report["after"]:
+                    self._handle_snapshot(result.snapshot)
         finally:
-            servers.connection.close()
+            pool.transport.close()
             if self._closed:
-                _running.discard(self)
+                _running_clients.discard(self)
 
-    def _apply(self, document: Document) -> None:
+    def _handle_snapshot(self, snapshot: RawSnapshot) -> None:
         try:
-            self._accept(document)
+            self._apply(snapshot)
         except RefusedError as error:
-            self._report = {**self._report, "after": document.cursor, "refusal": error.reason}
-            self._log_refusal(document, error)
+            self._report = {**self._report, "after": snapshot.cursor, "refusal": error.reason}
+            self._log_refusal(snapshot, error)
         else:
-            self._report = {"after": document.cursor, "applied": document.cursor}
+            self._report = {"after": snapshot.cursor, "applied": snapshot.cursor}
             self._notify()
-            self._copy.save(document)
+            self._copy.save(snapshot)
 
-    def _log_refusal(self, document: Document, error: RefusedError) -> None:
+    def _log_refusal(self, snapshot: RawSnapshot, error: RefusedError) -> None:
         message = "%s: refused revision %d: %s. Keeping revision %d."
-        self._logger.error(message, self._name, document.revision, error.reason, self.snapshot.revision)
+        self._logger.error(message, self._application, snapshot.revision, error.reason, self.snapshot.revision)
 
-    def _log(self, reply: Reply) -> None:
-        if reply.error or reply.stale:
-            kind = "request rejected" if reply.rejected else "request failed" if reply.error else "stale response"
+    def _log_result(self, result: PollResult) -> None:
+        if result.error or result.stale:
+            kind = "request rejected" if result.rejected else "request failed" if result.error else "stale response"
             # The first error is often only a closed connection, and the next one names the cause.
-            errors = self._logged.setdefault(kind, set())
-            if reply.error not in errors and len(errors) < 4:
-                errors.add(reply.error)
-                self._logger.warning("%s: %s: %s. Trying again.", self._name, kind, reply.error or "may lack changes")
-        elif self._logged:
-            self._logged.clear()
-            self._logger.info("%s: recovered, following changes again", self._name)
+            errors = self._logged_errors.setdefault(kind, set())
+            if result.error not in errors and len(errors) < 4:
+                errors.add(result.error)
+                self._logger.warning(
+                    "%s: %s: %s. Trying again.", self._application, kind, result.error or "may lack changes"
+                )
+        elif self._logged_errors:
+            self._logged_errors.clear()
+            self._logger.info("%s: recovered, following changes again", self._application)
 
     def before_fork(self) -> None:
-        self._servers.connection.fork_lock.acquire(timeout=CONNECT_TIMEOUT)
+        self._pool.transport.fork_lock.acquire(timeout=CONNECT_TIMEOUT)
 
     def after_fork_in_parent(self) -> None:
         with contextlib.suppress(RuntimeError):  # not acquired
-            self._servers.connection.fork_lock.release()
+            self._pool.transport.fork_lock.release()
 
     def after_fork_in_child(self) -> None:
         """The child has none of the other threads. Replaces all that they can have locked or be using."""
-        self._servers.connection.abandon()
-        self._servers = Servers(self._settings)
+        self._pool.transport.close_after_fork()
+        self._pool = ServerPool(self._settings)
         self._wakeups.clear()  # they would wake the parent's event loops
         for listener in self._listeners:
             listener.lock = threading.RLock()
@@ -203,12 +205,12 @@ class _RemoteClient(Client[T]):
             self._start_thread()
 
 
-_running: set[_RemoteClient[Any]] = set()
+_running_clients: set[_RemoteClient[Any]] = set()
 
 
-def _for_all(method: Callable[[_RemoteClient[Any]], None]) -> Callable[[], None]:
+def _for_each_client(method: Callable[[_RemoteClient[Any]], None]) -> Callable[[], None]:
     def call() -> None:
-        for client in _running.copy():
+        for client in _running_clients.copy():
             method(client)
 
     return call
@@ -216,7 +218,7 @@ def _for_all(method: Callable[[_RemoteClient[Any]], None]) -> Callable[[], None]
 
 if hasattr(os, "register_at_fork"):  # not on Windows
     os.register_at_fork(
-        before=_for_all(_RemoteClient.before_fork),
-        after_in_parent=_for_all(_RemoteClient.after_fork_in_parent),
-        after_in_child=_for_all(_RemoteClient.after_fork_in_child),
+        before=_for_each_client(_RemoteClient.before_fork),
+        after_in_parent=_for_each_client(_RemoteClient.after_fork_in_parent),
+        after_in_child=_for_each_client(_RemoteClient.after_fork_in_child),
     )

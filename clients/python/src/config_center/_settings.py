@@ -55,31 +55,35 @@ class Settings:
     def __init__(self, application: str, options: Options) -> None:
         if unknown := options.keys() - Options.__annotations__.keys():
             raise TypeError(f"Unknown option {min(unknown)!r}. See config_center.Options.")
-        given: Mapping[str, Any] = options
+        values: Mapping[str, Any] = options
 
         def setting(name: str) -> Any:
-            return given.get(name) or _variable(name.upper())
+            return values.get(name) or _get_env(name.upper())
 
-        def file(name: str) -> Path | None:
+        def path_setting(name: str) -> Path | None:
             return Path(setting(name)).absolute() if setting(name) else None  # a daemon changes its directory
 
         self.application = application
-        self.path = _path(application)
-        servers = _list(options.get("servers") or _variable("SERVER")) or ["http://127.0.0.1:8848"]
-        self.servers = sorted({_url(server) for server in servers})
-        self.token: str | None = options.get("token") or (None if options.get("token_file") else _variable("TOKEN"))
-        self.token_file = file("token_file")
-        self.ca_file, self.cert_file, self.cert_key_file = file("ca_file"), file("cert_file"), file("cert_key_file")
+        self.path = _request_path(application)
+        servers = _parse_list(options.get("servers") or _get_env("SERVER")) or ["http://127.0.0.1:8848"]
+        self.servers = sorted({_normalize_server_url(server) for server in servers})
+        self.token: str | None = options.get("token") or (None if options.get("token_file") else _get_env("TOKEN"))
+        self.token_file = path_setting("token_file")
+        self.ca_file, self.cert_file, self.cert_key_file = (
+            path_setting("ca_file"),
+            path_setting("cert_file"),
+            path_setting("cert_key_file"),
+        )
         if self.cert_key_file and not self.cert_file:
             raise SettingsError("The key of a client certificate is set, but no certificate. Set cert_file, too.")
         self.instance: str = setting("instance") or socket.gethostname()
-        self.labels = ",".join(_list(setting("labels")))
+        self.labels = ",".join(_parse_list(setting("labels")))
         if not (self.instance + self.labels).isprintable():
             raise SettingsError("The name or the labels of the instance contain control characters. Remove them.")
-        self.copies = None if setting("copies") == "none" else file("copies") or _default_copies()
+        self.copies_dir = None if setting("copies") == "none" else path_setting("copies") or _default_copies_dir()
         self.selection = {
-            "configs": _list(options.get("configs")),
-            "profiles": _list(options.get("profiles")),
+            "configs": _parse_list(options.get("configs")),
+            "profiles": _parse_list(options.get("profiles")),
             "resolve": bool(options.get("resolve")),
         }
         self.start_timeout = options.get("start_timeout", 10)
@@ -121,21 +125,21 @@ class Settings:
         return context
 
 
-def _variable(name: str) -> str | None:
+def _get_env(name: str) -> str | None:
     return os.environ.get(f"CONFIG_CENTER_{name}") or None
 
 
-def _list(items: str | Sequence[str] | None) -> list[str]:
+def _parse_list(items: str | Sequence[str] | None) -> list[str]:
     items = items.split(",") if isinstance(items, str) else items or []
     return [item.strip() for item in items if item.strip()]
 
 
-def _path(application: str) -> str:
+def _request_path(application: str) -> str:
     names = application.split("/")
     if len(names) > 3 or {"", ".", ".."} & set(names):
         raise SettingsError(f'The application "{application}" is invalid. Write it as prod/shop or prod/shop/north.')
     if len(names) == 1:
-        if not (environment := _variable("ENVIRONMENT")):
+        if not (environment := _get_env("ENVIRONMENT")):
             raise SettingsError(
                 f'The application "{application}" has no environment. '
                 f"Write it as prod/{application}, or set CONFIG_CENTER_ENVIRONMENT."
@@ -144,7 +148,7 @@ def _path(application: str) -> str:
     return "/v1/merged/" + "/".join(quote(name, safe="") for name in [*names, "default"][:3])
 
 
-def _url(server: str) -> SplitResult:
+def _normalize_server_url(server: str) -> SplitResult:
     if "@" in server or "?" in server:  # the message must not show a password
         raise SettingsError("The URL of a server contains a user, a password or a query. Use a token instead.")
     try:
@@ -158,6 +162,6 @@ def _url(server: str) -> SplitResult:
     raise SettingsError(f"The server {server!r} is not a valid URL. Write it as http://HOST:PORT or https://HOST:PORT.")
 
 
-def _default_copies() -> Path | None:
+def _default_copies_dir() -> Path | None:
     cache = Path(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
     return cache / "config-center" if cache.is_absolute() else None

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 from pydantic.fields import FieldInfo
 from pydantic_settings import BaseSettings, InitSettingsSource, PydanticBaseSettingsSource
 
-from ._decode import Unchanged
+from ._decode import RawValues
 from ._errors import SettingsError
-from ._pydantic import keys_of, prepare
+from ._pydantic import field_keys, coerce_strings
 from ._remote import open
 from ._settings import Options
 
@@ -47,25 +47,25 @@ class ConfigCenterSource(PydanticBaseSettingsSource):
         values = decoding[1] if decoding and decoding[0] is self.settings_cls else self._read()
         fields = self.settings_cls.model_fields
         by_name = self.config.get("populate_by_name") or self.config.get("validate_by_name")
-        known = {key for name, field in fields.items() for key in keys_of(name, field)}
+        known = {key for name, field in fields.items() for key in field_keys(name, field)}
         known |= fields.keys() if by_name else set()
         if not self.config.get("case_sensitive"):  # the keys of an env config are in upper case
-            spellings = {key.lower(): key for key in known}
-            values = {key if key in known else spellings.get(key.lower(), key): item for key, item in values.items()}
+            canonical = {key.lower(): key for key in known}
+            values = {key if key in known else canonical.get(key.lower(), key): item for key, item in values.items()}
         if self.config.get("extra") != "allow":  # BaseSettings forbids unknown keys by default
             values = {key: item for key, item in values.items() if key in known}
-        return InitSettingsSource(self.settings_cls, prepare(self.settings_cls, values))()
+        return InitSettingsSource(self.settings_cls, coerce_strings(self.settings_cls, values))()
 
     def _read(self) -> dict[str, Any]:
         # Without the check, invalid values would replace the good copy on disk, and the server would not be told.
         def check(values: dict[str, Any]) -> None:
-            _create(self.settings_cls, values, self.current_state)
+            _create_settings(self.settings_cls, values, self.current_state)
 
-        with open(self._application, Unchanged, check=check, **self._options) as client:
+        with open(self._application, RawValues, check=check, **self._options) as client:
             return client.value
 
 
-def _create(kind: type[BaseSettings], values: dict[str, Any], arguments: dict[str, Any]) -> BaseSettings:
+def _create_settings(kind: type[BaseSettings], values: dict[str, Any], arguments: dict[str, Any]) -> BaseSettings:
     token = _decoding.set((kind, values))
     try:
         return kind(**arguments)
@@ -73,20 +73,20 @@ def _create(kind: type[BaseSettings], values: dict[str, Any], arguments: dict[st
         _decoding.reset(token)
 
 
-def _validator(kind: type[BaseSettings]) -> Callable[[dict[str, Any]], BaseSettings]:
+def _make_validator(kind: type[BaseSettings]) -> Callable[[dict[str, Any]], BaseSettings]:
     """Creates the settings from all their sources. The snapshot has the lowest priority, unless the class places it."""
 
-    def customise(cls: type[BaseSettings], /, *arguments: Any, **named: Any) -> tuple[PydanticBaseSettingsSource, ...]:
-        sources = kind.settings_customise_sources(*arguments, **named)
-        placed = any(isinstance(source, ConfigCenterSource) for source in sources)
-        return sources if placed else (*sources, ConfigCenterSource(cls, ""))
+    def customise(cls: type[BaseSettings], /, *args: Any, **kwargs: Any) -> tuple[PydanticBaseSettingsSource, ...]:
+        sources = kind.settings_customise_sources(*args, **kwargs)
+        has_source = any(isinstance(source, ConfigCenterSource) for source in sources)
+        return sources if has_source else (*sources, ConfigCenterSource(cls, ""))
 
     # Only a subclass can add a source.
-    members = {"__module__": kind.__module__, "settings_customise_sources": classmethod(customise)}
-    subclass = type(kind.__name__, (kind,), members)
+    namespace = {"__module__": kind.__module__, "settings_customise_sources": classmethod(customise)}
+    subclass = type(kind.__name__, (kind,), namespace)
 
     def validate(values: dict[str, Any]) -> BaseSettings:
-        settings = _create(subclass, values, {})
+        settings = _create_settings(subclass, values, {})
         object.__setattr__(settings, "__class__", kind)  # == and pickle need the program's own class
         return settings
 

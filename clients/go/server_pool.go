@@ -22,7 +22,7 @@ const (
 	maxBodyBytes   = 256 << 20
 
 	// A proxy that answers each wait at once must not cause a busy loop.
-	minEmptyWait = 100 * time.Millisecond
+	minPollInterval = 100 * time.Millisecond
 )
 
 // selection and report are the members of a request.
@@ -38,8 +38,8 @@ type report struct {
 	Refusal string `json:"refusal,omitempty"`
 }
 
-// A document is a snapshot as a server sends it.
-type document struct {
+// A rawSnapshot is a snapshot as a server sends it.
+type rawSnapshot struct {
 	Cursor   string          `json:"cursor"`
 	Revision int64           `json:"revision"`
 	Sources  []string        `json:"sources"`
@@ -48,13 +48,13 @@ type document struct {
 	body []byte
 }
 
-// parseDocument returns nil if body is not a snapshot.
-func parseDocument(body []byte) *document {
-	doc := &document{body: body}
-	if json.Unmarshal(body, doc) != nil || doc.Cursor == "" || !bytes.HasPrefix(doc.Values, []byte("{")) {
+// parseSnapshot returns nil if body is not a snapshot.
+func parseSnapshot(body []byte) *rawSnapshot {
+	snapshot := &rawSnapshot{body: body}
+	if json.Unmarshal(body, snapshot) != nil || snapshot.Cursor == "" || !bytes.HasPrefix(snapshot.Values, []byte("{")) {
 		return nil
 	}
-	return doc
+	return snapshot
 }
 
 // health is what a response says about its server.
@@ -67,11 +67,11 @@ const (
 	rejected
 )
 
-type response struct {
+type pollResult struct {
 	server     *server
 	health     health
-	doc        *document // nil if there is no change, or an error
-	err        error     // set unless healthy
+	snapshot   *rawSnapshot // nil if there is no change, or an error
+	err        error        // set unless healthy
 	retryAfter time.Duration
 }
 
@@ -81,18 +81,18 @@ type server struct {
 	backoff   time.Duration // of the last failure in a row, or 0
 }
 
-// servers sends requests, and chooses the server for each. Only one goroutine at a time may use it.
-type servers struct {
+// A serverPool sends requests, and chooses the server for each. Only one goroutine at a time may use it.
+type serverPool struct {
 	settings  *settings
 	transport *http.Transport
-	all       []*server
+	servers   []*server
 	current   *server
 }
 
-func newServers(s *settings) *servers {
-	var all []*server
+func newServerPool(s *settings) *serverPool {
+	var servers []*server
 	for _, i := range rand.Perm(len(s.servers)) {
-		all = append(all, &server{url: s.servers[i]})
+		servers = append(servers, &server{url: s.servers[i]})
 	}
 	// The client has its own transport, and only HTTP/1.1. A request that times out then closes its connection, and
 	// disconnect closes the only other one. With HTTP/2 or a shared pool, the next request could use the same
@@ -104,65 +104,65 @@ func newServers(s *settings) *servers {
 		TLSHandshakeTimeout: connectTimeout,
 		TLSNextProto:        map[string]func(string, *tls.Conn) http.RoundTripper{},
 	}
-	return &servers{settings: s, transport: transport, all: all, current: all[0]}
+	return &serverPool{settings: s, transport: transport, servers: servers, current: servers[0]}
 }
 
-func (s *servers) disconnect() { s.transport.CloseIdleConnections() }
+func (p *serverPool) disconnect() { p.transport.CloseIdleConnections() }
 
-// ask waits until the current server may be asked, asks it, and chooses the next one. It fails only if ctx ends.
-func (s *servers) ask(ctx context.Context, r report, wait time.Duration) (response, error) {
-	server := s.current
+// poll waits until the current server may be asked, asks it, and chooses the next one. It fails only if ctx ends.
+func (p *serverPool) poll(ctx context.Context, r report, wait time.Duration) (pollResult, error) {
+	server := p.current
 	timer := time.NewTimer(time.Until(server.notBefore))
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-ctx.Done():
-		return response{}, ctx.Err()
+		return pollResult{}, ctx.Err()
 	}
 
-	began := time.Now()
-	res := s.post(ctx, server, r, wait)
+	startedAt := time.Now()
+	res := p.post(ctx, server, r, wait)
 	if res.health == failed && ctx.Err() != nil {
 		return res, ctx.Err()
 	}
 
-	var pause time.Duration
+	var delay time.Duration
 	switch {
 	case res.health == failed:
 		server.backoff = min(max(2*server.backoff, 100*time.Millisecond), time.Second)
-		pause = jitter(server.backoff, 0.5, 1)
+		delay = jitter(server.backoff, 0.5, 1)
 	case res.health == rejected:
-		pause = jitter(5*time.Second, 0.5, 1)
-	case res.doc == nil:
-		pause = minEmptyWait - time.Since(began)
+		delay = jitter(5*time.Second, 0.5, 1)
+	case res.snapshot == nil:
+		delay = minPollInterval - time.Since(startedAt)
 	}
 	if res.health != failed {
 		server.backoff = 0
 	}
-	server.notBefore = time.Now().Add(max(pause, jitter(res.retryAfter, 1, 1.2)))
+	server.notBefore = time.Now().Add(max(delay, jitter(res.retryAfter, 1, 1.2)))
 
 	if res.health != healthy {
-		s.disconnect()
-		s.current = slices.MinFunc(s.all, byTime)
+		p.disconnect()
+		p.current = slices.MinFunc(p.servers, compareNotBefore)
 	}
 	return res, nil
 }
 
-func byTime(a, b *server) int { return a.notBefore.Compare(b.notBefore) }
+func compareNotBefore(a, b *server) int { return a.notBefore.Compare(b.notBefore) }
 
 func jitter(d time.Duration, low, high float64) time.Duration {
 	return time.Duration(float64(d) * (low + rand.Float64()*(high-low)))
 }
 
 // post sends one request, and classifies the response.
-func (s *servers) post(ctx context.Context, server *server, r report, wait time.Duration) response {
-	res := response{server: server, health: failed}
+func (p *serverPool) post(ctx context.Context, server *server, r report, wait time.Duration) pollResult {
+	res := pollResult{server: server, health: failed}
 	ctx, cancel := context.WithTimeout(ctx, wait+requestTimeout)
 	defer cancel()
-	head, body, err := s.roundTrip(ctx, server, r, wait)
-	if head != nil {
+	resp, body, err := p.roundTrip(ctx, server, r, wait)
+	if resp != nil {
 		// For too many digits, ParseUint returns the greatest number. For a date, it returns 0.
-		seconds, _ := strconv.ParseUint(head.Header.Get("Retry-After"), 10, 64)
+		seconds, _ := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 64)
 		res.retryAfter = time.Duration(min(seconds, 60)) * time.Second
 	}
 	if err != nil {
@@ -172,13 +172,13 @@ func (s *servers) post(ctx context.Context, server *server, r report, wait time.
 		return res
 	}
 
-	status, isStale := head.StatusCode, head.Header.Get("X-Config-Stale") == "true"
+	status, isStale := resp.StatusCode, resp.Header.Get("X-Config-Stale") == "true"
 	if status == http.StatusOK {
-		res.doc = parseDocument(body)
+		res.snapshot = parseSnapshot(body)
 	}
-	if res.doc != nil || (status == http.StatusNoContent && wait > 0) {
-		if res.doc != nil && wait > 0 && res.doc.Cursor == r.After {
-			res.doc = nil
+	if res.snapshot != nil || (status == http.StatusNoContent && wait > 0) {
+		if res.snapshot != nil && wait > 0 && res.snapshot.Cursor == r.After {
+			res.snapshot = nil
 		}
 		if res.health = healthy; isStale {
 			res.health, res.err = stale, errors.New("the node has lost contact with the others, and may lack changes")
@@ -186,12 +186,12 @@ func (s *servers) post(ctx context.Context, server *server, r report, wait time.
 		return res
 	}
 
-	var problem struct{ Error struct{ Message string } }
-	if json.Unmarshal(body, &problem) != nil || problem.Error.Message == "" {
+	var errorBody struct{ Error struct{ Message string } }
+	if json.Unmarshal(body, &errorBody) != nil || errorBody.Error.Message == "" {
 		res.err = fmt.Errorf("status %d without a snapshot or an error of config-center", status)
 		return res
 	}
-	res.err = fmt.Errorf("status %d: %s", status, problem.Error.Message)
+	res.err = fmt.Errorf("status %d: %s", status, errorBody.Error.Message)
 	if slices.Contains([]int{400, 401, 403, 404}, status) && !isStale {
 		res.health = rejected
 	}
@@ -199,23 +199,23 @@ func (s *servers) post(ctx context.Context, server *server, r report, wait time.
 }
 
 // roundTrip returns the head of a response also if it cannot read the body. It follows no redirect.
-func (s *servers) roundTrip(
+func (p *serverPool) roundTrip(
 	ctx context.Context, server *server, r report, wait time.Duration,
-) (head *http.Response, body []byte, err error) {
-	members := struct {
+) (resp *http.Response, body []byte, err error) {
+	payload := struct {
 		selection
 		report
 		Wait string `json:"wait,omitempty"`
-	}{selection: s.settings.selection, report: r}
+	}{selection: p.settings.selection, report: r}
 	if wait > 0 {
-		members.Wait = wait.String()
+		payload.Wait = wait.String()
 	}
-	encoded, _ := json.Marshal(members) // strings and booleans cannot fail
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, server.url+s.settings.path, bytes.NewReader(encoded))
+	encoded, _ := json.Marshal(payload) // strings and booleans cannot fail
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, server.url+p.settings.path, bytes.NewReader(encoded))
 	if err != nil {
 		return nil, nil, err
 	}
-	token, err := s.settings.readToken()
+	token, err := p.settings.readToken()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -224,20 +224,20 @@ func (s *servers) roundTrip(
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}
-	if s.settings.instance != "" {
-		req.Header.Set("X-Config-Instance", s.settings.instance)
+	if p.settings.instance != "" {
+		req.Header.Set("X-Config-Instance", p.settings.instance)
 	}
-	if s.settings.labels != "" {
-		req.Header.Set("X-Config-Labels", s.settings.labels)
+	if p.settings.labels != "" {
+		req.Header.Set("X-Config-Labels", p.settings.labels)
 	}
 
-	if head, err = s.transport.RoundTrip(req); err != nil {
+	if resp, err = p.transport.RoundTrip(req); err != nil {
 		return nil, nil, err
 	}
-	defer head.Body.Close()
-	body, err = io.ReadAll(io.LimitReader(head.Body, maxBodyBytes+1))
+	defer resp.Body.Close()
+	body, err = io.ReadAll(io.LimitReader(resp.Body, maxBodyBytes+1))
 	if len(body) > maxBodyBytes {
 		err = fmt.Errorf("the response is larger than %d MiB", maxBodyBytes>>20)
 	}
-	return head, body, err
+	return resp, body, err
 }

@@ -9,12 +9,12 @@ import tempfile
 from dataclasses import dataclass
 from typing import Any
 
-from ._decode import Number
+from ._decode import RawNumber
 from ._settings import Settings
 
 
 @dataclass(frozen=True, repr=False)
-class Document:
+class RawSnapshot:
     body: bytes
     cursor: str
     revision: int
@@ -23,55 +23,57 @@ class Document:
     values: dict[str, Any]
 
 
-def parse(body: bytes) -> Document | None:
+def parse_snapshot(body: bytes) -> RawSnapshot | None:
     """None if the body is not a snapshot."""
     with contextlib.suppress(ValueError, TypeError, KeyError, OverflowError, RecursionError):
-        members = json.loads(body, parse_float=Number)
-        cursor, values = members["cursor"], members["values"]
+        payload = json.loads(body, parse_float=RawNumber)
+        cursor, values = payload["cursor"], payload["values"]
         if cursor and isinstance(cursor, str) and isinstance(values, dict):
-            revision, sources = int(members.get("revision", 0)), tuple(members.get("sources", ()))
-            return Document(body, cursor, revision, sources, bool(members.get("secret")), values)
+            revision, sources = int(payload.get("revision", 0)), tuple(payload.get("sources", ()))
+            return RawSnapshot(body, cursor, revision, sources, bool(payload.get("secret")), values)
     return None
 
 
-class Copy:
+class DiskCopy:
     def __init__(self, settings: Settings) -> None:
         servers = [url.geturl() for url in settings.servers]
         identity = json.dumps([servers, settings.path, settings.selection, settings.instance, settings.labels])
-        self.file = settings.copies and settings.copies / f"{hashlib.sha256(identity.encode()).hexdigest()}.json"
+        self.path = (
+            settings.copies_dir and settings.copies_dir / f"{hashlib.sha256(identity.encode()).hexdigest()}.json"
+        )
         self._logger = settings.logger
 
-    def load(self) -> Document | None:
+    def load(self) -> RawSnapshot | None:
         """None also for a link or a file of another user: the folder can be shared."""
-        if not self.file:
+        if not self.path:
             return None
         with contextlib.suppress(OSError):
             if os.name != "posix":
-                return parse(self.file.read_bytes())
-            with open(self.file, "rb", opener=_open_directly) as file:
+                return parse_snapshot(self.path.read_bytes())
+            with open(self.path, "rb", opener=_open_nofollow) as file:
                 status = os.fstat(file.fileno())
                 if stat.S_ISREG(status.st_mode) and status.st_uid == os.geteuid():
-                    return parse(file.read())
+                    return parse_snapshot(file.read())
         return None
 
-    def save(self, document: Document) -> None:
-        if not self.file:
+    def save(self, snapshot: RawSnapshot) -> None:
+        if not self.path:
             return
         try:
-            self.file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-            descriptor, temporary = tempfile.mkstemp(".tmp", dir=self.file.parent)  # mode 0600
+            self.path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            descriptor, temp_path = tempfile.mkstemp(".tmp", dir=self.path.parent)  # mode 0600
             try:
                 with open(descriptor, "wb") as file:
-                    file.write(document.body)
+                    file.write(snapshot.body)
                     file.flush()
                     os.fsync(descriptor)
-                os.replace(temporary, self.file)
+                os.replace(temp_path, self.path)
             except BaseException:
-                os.unlink(temporary)
+                os.unlink(temp_path)
                 raise
         except OSError as error:
             self._logger.warning("Cannot write the copy on disk: %s. Set CONFIG_CENTER_COPIES to a folder.", error)
 
 
-def _open_directly(path: str, flags: int) -> int:
+def _open_nofollow(path: str, flags: int) -> int:
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)  # a pipe would block

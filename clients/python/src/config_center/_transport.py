@@ -19,10 +19,10 @@ from urllib.parse import SplitResult
 from ._settings import Settings
 
 CONNECT_TIMEOUT = 2.0
-MAX_BODY = 256 << 20
+MAX_BODY_BYTES = 256 << 20
 
 
-class Connection:
+class Transport:
     """For one thread, except `abort`. Deadlines are times of time.monotonic()."""
 
     def __init__(self, settings: Settings) -> None:
@@ -45,9 +45,9 @@ class Connection:
             sock.settimeout(self._remaining(deadline))
             return sock.recv_into(buffer)
 
-        with http.client.HTTPResponse(cast(socket.socket, _Reader(receive))) as response:
+        with http.client.HTTPResponse(cast(socket.socket, _SocketReader(receive))) as response:
             response.begin()
-            content = response.read(MAX_BODY)
+            content = response.read(MAX_BODY_BYTES)
         if response.length:
             raise ConnectionError("the response is incomplete or too large")
         if response.will_close:
@@ -68,7 +68,7 @@ class Connection:
                 # SSLSocket.shutdown would turn encryption off while the other thread can still send.
                 socket.socket.shutdown(self._socket, socket.SHUT_RDWR)
 
-    def abandon(self) -> None:
+    def close_after_fork(self) -> None:
         """In a forked child: closes its descriptor, without a lock and without sending anything."""
         self.aborted = threading.Event()
         self.aborted.set()
@@ -110,7 +110,7 @@ class Connection:
         return tls
 
 
-class _Reader(io.RawIOBase):
+class _SocketReader(io.RawIOBase):
     """As much of a socket as HTTPResponse needs."""
 
     def __init__(self, receive: Callable[[Any], int]) -> None:

@@ -14,11 +14,11 @@ import (
 type diskCopy struct{ path string }
 
 func newDiskCopy(s *settings, log *slog.Logger) diskCopy {
-	folder := s.copies
-	if folder == "none" {
+	dir := s.copiesDir
+	if dir == "none" {
 		return diskCopy{}
 	}
-	if folder == "" {
+	if dir == "" {
 		cache := os.Getenv("XDG_CACHE_HOME")
 		if cache == "" {
 			home, err := os.UserHomeDir()
@@ -28,35 +28,35 @@ func newDiskCopy(s *settings, log *slog.Logger) diskCopy {
 			}
 			cache = filepath.Join(home, ".cache")
 		}
-		folder = filepath.Join(cache, "config-center")
+		dir = filepath.Join(cache, "config-center")
 	}
 	identity, _ := json.Marshal([]any{s.servers, s.path, s.selection, s.instance, s.labels}) // cannot fail
-	return diskCopy{filepath.Join(absolute(folder), fmt.Sprintf("%x.json", sha256.Sum256(identity)))}
+	return diskCopy{filepath.Join(absPath(dir), fmt.Sprintf("%x.json", sha256.Sum256(identity)))}
 }
 
 // load returns nil if there is no copy that can be read.
-func (c diskCopy) load() *document {
-	body, err := readOwnFile(c.path)
+func (c diskCopy) load() *rawSnapshot {
+	body, err := readPrivateFile(c.path)
 	if err != nil {
 		return nil
 	}
-	return parseDocument(body)
+	return parseSnapshot(body)
 }
 
 // save replaces the copy atomically.
-func (c diskCopy) save(doc *document) error {
+func (c diskCopy) save(snapshot *rawSnapshot) error {
 	if c.path == "" {
 		return nil
 	}
-	folder, name := filepath.Split(c.path)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	dir, name := filepath.Split(c.path)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	file, err := os.CreateTemp(folder, name+".*.tmp") // mode 0600
+	file, err := os.CreateTemp(dir, name+".*.tmp") // mode 0600
 	if err != nil {
 		return err
 	}
-	_, err = file.Write(doc.body)
+	_, err = file.Write(snapshot.body)
 	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
 		err = os.Rename(file.Name(), c.path)
 	}

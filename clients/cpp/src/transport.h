@@ -15,7 +15,7 @@ namespace config_center::detail {
 using Clock = std::chrono::steady_clock;
 
 // Returns the URL of a server with a scheme and without a final slash, or "" if it is invalid.
-std::string base_url(const std::string& server);
+std::string normalize_server_url(const std::string& server);
 
 std::string percent_encode(const std::string& name);
 
@@ -28,26 +28,26 @@ struct Response {
 };
 
 // Sends requests on one connection. Only stop() can be called from another thread.
-class Http {
+class Transport {
  public:
   // The settings must be complete, and outlive this object.
-  explicit Http(const Settings& settings);
+  explicit Transport(const Settings& settings);
 
   // Throws Error of the kind bad_settings if the token or a certificate is unusable.
   Response post(const std::string& url, const std::string& body, Clock::time_point deadline);
   void disconnect();
   // Returns false after stop().
-  bool sleep_until(Clock::time_point time);
+  bool sleep_until(Clock::time_point deadline);
   // Ends the current request or sleep, and all later ones.
   void stop();
-  bool stopped();
+  bool is_stopped();
 
  private:
   CURLcode perform(CURL* request);
 
   const Settings& settings_;
   std::mutex mutex_;  // Guards stopped_, and the replacement of multi_.
-  std::condition_variable stop_signal_;
+  std::condition_variable stop_cv_;
   bool stopped_ = false;
   std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{nullptr, curl_multi_cleanup};
 };

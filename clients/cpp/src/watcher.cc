@@ -1,5 +1,5 @@
 // The rules of docs/reference/client-protocol.md.
-#include "config_center/detail/connection.h"
+#include "config_center/detail/watcher.h"
 
 #include <signal.h>
 
@@ -13,8 +13,8 @@
 #include <nlohmann/json.hpp>
 
 #include "files.h"
-#include "http.h"
 #include "settings.h"
+#include "transport.h"
 
 namespace config_center::detail {
 namespace {
@@ -22,30 +22,30 @@ namespace {
 using namespace std::chrono_literals;
 using Json = nlohmann::json;
 
-constexpr auto kWait = 10s;
+constexpr auto kLongPollWait = 10s;
 constexpr auto kRequestTimeout = 5s;  // in addition to the wait
-constexpr std::chrono::milliseconds kFirstBackoff = 100ms;
-constexpr std::size_t kMaxReasonSize = 300;
-constexpr std::size_t kMaxLogged = 4;  // errors of each kind, in one outage
+constexpr std::chrono::milliseconds kInitialBackoff = 100ms;
+constexpr std::size_t kMaxReasonBytes = 300;
+constexpr std::size_t kMaxLoggedErrors = 4;  // errors of each kind, in one outage
 
 // Replaces invalid UTF-8, for which dump() would throw.
-std::string to_text(const Json& json) {
+std::string dump_json(const Json& json) {
   return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-std::optional<Document> parse_snapshot(const std::string& body) {
+std::optional<RawSnapshot> parse_snapshot(const std::string& body) {
   try {
     const Json json = Json::parse(body);
     const auto cursor = json.at("cursor").get<std::string>();
     if (cursor.empty() || !json.at("values").is_object()) return std::nullopt;
-    return Document{body, cursor, json.value("revision", std::uint64_t{0}), json.value("secret", false),
-                    json.value("sources", std::vector<std::string>())};
+    return RawSnapshot{body, cursor, json.value("revision", std::uint64_t{0}), json.value("secret", false),
+                       json.value("sources", std::vector<std::string>())};
   } catch (const Json::exception&) {
     return std::nullopt;  // The message is not used, because it quotes the body.
   }
 }
 
-std::optional<std::string> parse_error(const std::string& body) {
+std::optional<std::string> parse_error_message(const std::string& body) {
   try {
     return Json::parse(body).at("error").at("message").get<std::string>();
   } catch (const Json::exception&) {
@@ -63,9 +63,9 @@ std::string hash(const std::string& text) {
 }
 
 // Threads that start during its lifetime do not get the program's signals, which the program may want to sigwait for.
-class BlockedSignals {
+class ScopedSignalBlocker {
  public:
-  BlockedSignals() {
+  ScopedSignalBlocker() {
     sigset_t blocked;
     sigfillset(&blocked);
     for (const int crash : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) {
@@ -73,7 +73,7 @@ class BlockedSignals {
     }
     pthread_sigmask(SIG_BLOCK, &blocked, &previous_);
   }
-  ~BlockedSignals() { pthread_sigmask(SIG_SETMASK, &previous_, nullptr); }
+  ~ScopedSignalBlocker() { pthread_sigmask(SIG_SETMASK, &previous_, nullptr); }
 
  private:
   sigset_t previous_;
@@ -81,12 +81,12 @@ class BlockedSignals {
 
 }  // namespace
 
-class Loop {
+class WatchLoop {
  public:
-  Loop(const std::string& application, const Settings& settings, Apply apply)
+  WatchLoop(const std::string& application, const Settings& settings, ApplyCallback apply)
       : application_(application),
         path_(request_path(application)),
-        settings_(complete(settings)),
+        settings_(resolve_settings(settings)),
         apply_(std::move(apply)) {
     for (const auto& url : settings_.servers) {
       servers_.push_back({url});
@@ -95,76 +95,76 @@ class Loop {
     if (settings_.copies.empty()) return;
     const Json identity = Json::array({settings_.servers, path_, settings_.configs, settings_.profiles,
                                        settings_.resolve, settings_.instance, settings_.labels});
-    copy_path_ = settings_.copies + "/" + hash(to_text(identity)) + ".json";
+    copy_path_ = settings_.copies + "/" + hash(dump_json(identity)) + ".json";
   }
 
   // Returns when the program has its first value, or throws Error.
   void start() {
     const auto copy = parse_snapshot(read_private_file(copy_path_).value_or(""));
     if (copy) after_ = copy->cursor;
-    const auto snapshot = first_snapshot();
-    if (snapshot && receive(*snapshot)) return;
+    const auto snapshot = fetch_initial_snapshot();
+    if (snapshot && handle_snapshot(*snapshot)) return;
 
-    const std::string problem = snapshot ? refusal_message(*snapshot)
-                                         : "No server gave the configs of " + application_ + " within " +
-                                               std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
+    const std::string cause = snapshot ? refusal_message(*snapshot)
+                                       : "No server gave the configs of " + application_ + " within " +
+                                             std::to_string(settings_.start_timeout.count()) + " ms: " + last_error_;
     if (copy && apply_(*copy).empty()) {
       applied_ = copy->cursor;
-      warn(problem + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
+      warn(cause + ". Starting with the copy of revision " + std::to_string(copy->revision) + ".");
     } else if (snapshot) {
-      ask(0s, Clock::now() + kRequestTimeout);  // reports the refusal
-      throw Error(Error::Kind::refused, problem + ". Correct the config, or roll it back.");
+      poll(0s, Clock::now() + kRequestTimeout);  // reports the refusal
+      throw Error(Error::Kind::refused, cause + ". Correct the config, or roll it back.");
     } else {
-      throw Error(Error::Kind::unavailable, problem + ". Check CONFIG_CENTER_SERVER, and that the servers run.");
+      throw Error(Error::Kind::unavailable, cause + ". Check CONFIG_CENTER_SERVER, and that the servers run.");
     }
   }
 
   // Returns after stop().
-  void follow() {
-    while (http_.sleep_until(servers_[current_].not_before)) {
-      const Result result = ask(kWait, Clock::now() + kWait + kRequestTimeout);
-      if (http_.stopped()) break;
-      log_state(result);
-      if (result.snapshot && result.snapshot->cursor != after_ && !receive(*result.snapshot)) {
+  void run() {
+    while (transport_.sleep_until(servers_[current_].not_before)) {
+      const PollResult result = poll(kLongPollWait, Clock::now() + kLongPollWait + kRequestTimeout);
+      if (transport_.is_stopped()) break;
+      log_result(result);
+      if (result.snapshot && result.snapshot->cursor != after_ && !handle_snapshot(*result.snapshot)) {
         warn(refusal_message(*result.snapshot) + ". The program keeps its values.");
       }
     }
   }
 
-  void stop() { http_.stop(); }
+  void stop() { transport_.stop(); }
 
  private:
   struct Server {
     std::string url;
     Clock::time_point not_before = Clock::time_point::min();
-    std::chrono::milliseconds backoff = kFirstBackoff;
+    std::chrono::milliseconds backoff = kInitialBackoff;
   };
 
-  struct Result {
+  struct PollResult {
     std::string server;
-    std::optional<Document> snapshot;
+    std::optional<RawSnapshot> snapshot;
     std::string error;                 // Empty for a snapshot, and for "no change".
     std::optional<Error::Kind> fatal;  // Set if another server would not help.
     bool stale = false;
     std::chrono::seconds retry_after{0};
   };
 
-  std::optional<Document> first_snapshot() {
+  std::optional<RawSnapshot> fetch_initial_snapshot() {
     const auto deadline = Clock::now() + settings_.start_timeout;
-    std::optional<Document> stale;
+    std::optional<RawSnapshot> stale;
     // Servers that were not asked yet have the earliest time, so the first requests go to each server once.
     for (std::size_t requests = 0; !stale || requests < servers_.size(); ++requests) {
-      http_.sleep_until(std::min(servers_[current_].not_before, deadline));
+      transport_.sleep_until(std::min(servers_[current_].not_before, deadline));
       if (Clock::now() >= deadline) break;
-      Result result = ask(0s, std::min(Clock::now() + kRequestTimeout, deadline));
+      PollResult result = poll(0s, std::min(Clock::now() + kRequestTimeout, deadline));
       if (result.fatal) {
-        const char* advice = ". Check CONFIG_CENTER_TOKEN and the name of the application.";
+        const char* hint = ". Check CONFIG_CENTER_TOKEN and the name of the application.";
         throw Error(*result.fatal, "Cannot open " + application_ + ": " + result.error +
-                                       (result.fatal == Error::Kind::rejected ? advice : ""));
+                                       (result.fatal == Error::Kind::rejected ? hint : ""));
       }
       // The timeout of a request that had almost no time says less than the error before it.
       if (!result.error.empty() && requests > 0 && Clock::now() >= deadline) break;
-      log_state(result);
+      log_result(result);
       if (result.snapshot && !result.stale) return result.snapshot;
       if (result.snapshot) {
         stale = std::move(result.snapshot);
@@ -177,31 +177,32 @@ class Loop {
   }
 
   // Sends one request to the current server, and selects the server for the next one.
-  Result ask(std::chrono::seconds wait, Clock::time_point deadline) {
+  PollResult poll(std::chrono::seconds wait, Clock::time_point deadline) {
     Server& server = servers_[current_];
-    const auto began = Clock::now();
-    Result result;
+    const auto started_at = Clock::now();
+    PollResult result;
     try {
-      result = classify(server.url, http_.post(server.url + path_, request_body(wait), deadline), wait);
+      result = parse_response(server.url, transport_.post(server.url + path_, request_body(wait), deadline), wait);
     } catch (const Error& error) {
       result.error = error.what();
       result.fatal = error.kind();
     }
     result.server = server.url;
 
-    Clock::duration pause{0};
+    Clock::duration delay{0};
     if (result.fatal == Error::Kind::rejected) {
-      pause = jitter(5s, 0.5, 1);
+      delay = jitter(5s, 0.5, 1);
     } else if (!result.error.empty()) {
-      pause = jitter(server.backoff, 0.5, 1);
+      delay = jitter(server.backoff, 0.5, 1);
     } else if (!result.snapshot || (wait > 0s && result.snapshot->cursor == after_)) {
-      pause = std::max(pause, began + 100ms - Clock::now());  // A server that never waits must not cause a busy loop.
+      delay =
+          std::max(delay, started_at + 100ms - Clock::now());  // A server that never waits must not cause a busy loop.
     }
-    server.not_before = Clock::now() + std::max(pause, jitter(std::min(result.retry_after, 60s), 1, 1.2));
-    server.backoff = result.error.empty() ? kFirstBackoff : std::min(server.backoff * 2, 1000ms);
+    server.not_before = Clock::now() + std::max(delay, jitter(std::min(result.retry_after, 60s), 1, 1.2));
+    server.backoff = result.error.empty() ? kInitialBackoff : std::min(server.backoff * 2, 1000ms);
 
     if (result.stale || !result.error.empty()) {
-      http_.disconnect();
+      transport_.disconnect();
       const auto earlier = [](const Server& a, const Server& b) { return a.not_before < b.not_before; };
       current_ =
           static_cast<std::size_t>(std::min_element(servers_.begin(), servers_.end(), earlier) - servers_.begin());
@@ -218,18 +219,18 @@ class Loop {
     if (!applied_.empty()) body["applied"] = applied_;
     if (!refusal_.empty()) body["refusal"] = refusal_;
     if (wait > 0s) body["wait"] = std::to_string(wait.count()) + "s";
-    return to_text(body);
+    return dump_json(body);
   }
 
-  static Result classify(const std::string& url, const Response& response, std::chrono::seconds wait) {
-    Result result;
+  static PollResult parse_response(const std::string& url, const Response& response, std::chrono::seconds wait) {
+    PollResult result;
     result.stale = response.stale;
     result.retry_after = response.retry_after;
     const long status = response.status;
     if (status == 200) result.snapshot = parse_snapshot(response.body);
     if (result.snapshot || (status == 204 && wait > 0s)) return result;
 
-    const auto message = parse_error(response.body);
+    const auto message = parse_error_message(response.body);
     if (message && !response.stale && (status == 400 || status == 401 || status == 403 || status == 404)) {
       result.fatal = Error::Kind::rejected;
     }
@@ -239,7 +240,7 @@ class Loop {
   }
 
   // Returns whether the program has accepted the snapshot.
-  bool receive(const Document& snapshot) {
+  bool handle_snapshot(const RawSnapshot& snapshot) {
     after_ = snapshot.cursor;
     refusal_ = apply_(snapshot);
     if (!refusal_.empty()) return false;
@@ -254,22 +255,22 @@ class Loop {
 
   // Logs each different error once, and the recovery. The first error is often only a closed connection, and a later
   // one has the cause.
-  void log_state(const Result& result) {
+  void log_result(const PollResult& result) {
     if (result.error.empty() && !result.stale) {
-      if (!logged_.empty()) log(settings_.logger, Level::info, "Following " + application_ + " again.");
-      logged_.clear();
+      if (!logged_errors_.empty()) log(settings_.logger, Level::info, "Following " + application_ + " again.");
+      logged_errors_.clear();
       return;
     }
     const std::string kind = result.error.empty()                    ? "Stale response"
                              : result.fatal == Error::Kind::rejected ? "Request rejected"
                                                                      : "Request failed";
     const std::string error = result.error.empty() ? result.server + " may lack changes" : result.error;
-    if (auto& logged = logged_[kind]; logged.size() < kMaxLogged && logged.insert(error).second) {
+    if (auto& logged = logged_errors_[kind]; logged.size() < kMaxLoggedErrors && logged.insert(error).second) {
       warn(kind + " for " + application_ + ", retrying: " + error);
     }
   }
 
-  std::string refusal_message(const Document& snapshot) const {
+  std::string refusal_message(const RawSnapshot& snapshot) const {
     return "Refused revision " + std::to_string(snapshot.revision) + " of " + application_ + ": " + refusal_;
   }
 
@@ -282,29 +283,29 @@ class Loop {
   const std::string application_;
   const std::string path_;
   const Settings settings_;
-  const Apply apply_;
+  const ApplyCallback apply_;
   std::string copy_path_;  // Empty if there are no copies.
-  Http http_{settings_};
+  Transport transport_{settings_};
   std::minstd_rand random_{std::random_device()()};
   std::vector<Server> servers_;
   std::size_t current_ = 0;
   std::string after_, applied_, refusal_;
   std::string last_error_ = "no response";
-  std::map<std::string, std::set<std::string>> logged_;  // Errors by kind, since the last good response.
+  std::map<std::string, std::set<std::string>> logged_errors_;  // Errors by kind, since the last good response.
 };
 
-Connection::Connection(const std::string& application, const Settings& settings, Apply apply)
-    : loop_(std::make_shared<Loop>(application, settings, std::move(apply))) {
+Watcher::Watcher(const std::string& application, const Settings& settings, ApplyCallback apply)
+    : loop_(std::make_shared<WatchLoop>(application, settings, std::move(apply))) {
   loop_->start();
-  const BlockedSignals blocked;
-  thread_ = std::thread([loop = loop_] { loop->follow(); });
+  const ScopedSignalBlocker blocked;
+  thread_ = std::thread([loop = loop_] { loop->run(); });
 }
 
-void Connection::stop() {
+void Watcher::stop() {
   loop_->stop();
 }
 
-Connection::~Connection() {
+Watcher::~Watcher() {
   stop();
   if (thread_.get_id() == std::this_thread::get_id()) {
     thread_.detach();
@@ -322,22 +323,22 @@ void log(const Logger& logger, Level level, const std::string& message) noexcept
   }
 }
 
-std::string exception_message() {
+std::string current_exception_message() {
   try {
     throw;
   } catch (const std::exception& error) {
-    const std::string what = error.what();
+    const std::string message = error.what();
     // The messages of nlohmann/json can quote values.
-    if (what.rfind("[json.exception.", 0) == 0) return what.substr(1, what.find(']') - 1);
-    return what.empty() ? "exception without a message" : what;
+    if (message.rfind("[json.exception.", 0) == 0) return message.substr(1, message.find(']') - 1);
+    return message.empty() ? "exception without a message" : message;
   } catch (...) {
     return "exception of an unknown type";
   }
 }
 
-std::string shorten(const std::string& reason) {
-  const auto text = Json::parse(to_text(reason)).get<std::string>();
-  std::size_t size = std::min(text.size(), kMaxReasonSize);
+std::string truncate_reason(const std::string& reason) {
+  const auto text = Json::parse(dump_json(reason)).get<std::string>();
+  std::size_t size = std::min(text.size(), kMaxReasonBytes);
   while ((text[size] & 0xc0) == 0x80) {  // a continuation byte
     --size;
   }

@@ -1,4 +1,4 @@
-#include "http.h"
+#include "transport.h"
 
 #include <algorithm>
 #include <cstdlib>
@@ -10,21 +10,21 @@
 namespace config_center::detail {
 namespace {
 
-constexpr std::size_t kMaxBodySize = 256 << 20;
+constexpr std::size_t kMaxBodyBytes = 256 << 20;
 
 template <class T, class Result>
-std::unique_ptr<T, Result (*)(T*)> own(T* pointer, Result (*release)(T*)) {
+std::unique_ptr<T, Result (*)(T*)> wrap_unique(T* pointer, Result (*deleter)(T*)) {
   if (!pointer) throw std::bad_alloc();
-  return {pointer, release};
+  return {pointer, deleter};
 }
 
 // Returns "" if the URL is invalid or lacks the part.
 std::string url_part(const std::string& url, CURLUPart part) {
-  const auto parsed = own(curl_url(), curl_url_cleanup);
+  const auto parsed = wrap_unique(curl_url(), curl_url_cleanup);
   char* text = nullptr;
   if (curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) || curl_url_get(parsed.get(), part, &text, 0))
     return "";
-  return static_cast<const char*>(own<void>(text, curl_free).get());
+  return static_cast<const char*>(wrap_unique<void>(text, curl_free).get());
 }
 
 bool is_loopback(const std::string& host) {
@@ -34,7 +34,7 @@ bool is_loopback(const std::string& host) {
 
 std::size_t on_body(char* data, std::size_t, std::size_t size, void* context) {
   auto& body = static_cast<Response*>(context)->body;
-  if (body.size() + size > kMaxBodySize) return 0;
+  if (body.size() + size > kMaxBodyBytes) return 0;
   body.append(data, size);
   return size;
 }
@@ -54,7 +54,7 @@ std::size_t on_header(char* data, std::size_t, std::size_t size, void* context) 
 
 }  // namespace
 
-std::string base_url(const std::string& server) {
+std::string normalize_server_url(const std::string& server) {
   const bool has_scheme = server.find("://") != std::string::npos;
   const std::string url = has_scheme ? server : "http://" + server, scheme = url_part(url, CURLUPART_SCHEME);
   if ((scheme != "http" && scheme != "https") || url.find_first_of("@?# ") != std::string::npos) return "";
@@ -66,17 +66,17 @@ std::string base_url(const std::string& server) {
 
 std::string percent_encode(const std::string& name) {
   char* text = curl_easy_escape(nullptr, name.data(), static_cast<int>(name.size()));
-  return static_cast<const char*>(own<void>(text, curl_free).get());
+  return static_cast<const char*>(wrap_unique<void>(text, curl_free).get());
 }
 
-Http::Http(const Settings& settings) : settings_(settings) {
+Transport::Transport(const Settings& settings) : settings_(settings) {
   // There is no curl_global_cleanup, because other parts of the program can use libcurl until its end.
   [[maybe_unused]] static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
   disconnect();
 }
 
-Response Http::post(const std::string& url, const std::string& body, Clock::time_point deadline) {
-  const auto headers = own(curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
+Response Transport::post(const std::string& url, const std::string& body, Clock::time_point deadline) {
+  const auto headers = wrap_unique(curl_slist_append(nullptr, "Content-Type: application/json"), curl_slist_free_all);
   const auto add_header = [&](const std::string& prefix, const std::string& value) {
     if (!value.empty() && !curl_slist_append(headers.get(), (prefix + value).c_str())) throw std::bad_alloc();
   };
@@ -84,13 +84,13 @@ Response Http::post(const std::string& url, const std::string& body, Clock::time
   for (const auto& label : settings_.labels) {
     labels += (labels.empty() ? "" : ",") + label;
   }
-  add_header("Authorization: Bearer ", current_token(settings_));
+  add_header("Authorization: Bearer ", read_token(settings_));
   add_header("X-Config-Instance: ", settings_.instance);
   add_header("X-Config-Labels: ", labels);
 
   Response response;
   char details[CURL_ERROR_SIZE] = "";
-  const auto request = own(curl_easy_init(), curl_easy_cleanup);
+  const auto request = wrap_unique(curl_easy_init(), curl_easy_cleanup);
   const auto set = [&](CURLoption option, auto value) { curl_easy_setopt(request.get(), option, value); };
   const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
   set(CURLOPT_URL, url.c_str());
@@ -131,10 +131,10 @@ Response Http::post(const std::string& url, const std::string& body, Clock::time
 }
 
 // curl_easy_perform would notice stop() only once a second.
-CURLcode Http::perform(CURL* request) {
+CURLcode Transport::perform(CURL* request) {
   CURLMcode state = curl_multi_add_handle(multi_.get(), request);
   int running = 1, queued = 0;
-  while (state == CURLM_OK && running && !stopped()) {
+  while (state == CURLM_OK && running && !is_stopped()) {
     state = curl_multi_perform(multi_.get(), &running);
     if (state == CURLM_OK && running) state = curl_multi_poll(multi_.get(), nullptr, 0, 10'000, nullptr);
   }
@@ -145,26 +145,26 @@ CURLcode Http::perform(CURL* request) {
 }
 
 // The multi handle owns the connection and the DNS cache.
-void Http::disconnect() {
-  auto fresh = own(curl_multi_init(), curl_multi_cleanup);
+void Transport::disconnect() {
+  auto fresh = wrap_unique(curl_multi_init(), curl_multi_cleanup);
   const std::lock_guard lock(mutex_);
   multi_.swap(fresh);
 }
 
-bool Http::sleep_until(Clock::time_point time) {
+bool Transport::sleep_until(Clock::time_point deadline) {
   std::unique_lock lock(mutex_);
-  if (time > Clock::now()) stop_signal_.wait_until(lock, time, [this] { return stopped_; });
+  if (deadline > Clock::now()) stop_cv_.wait_until(lock, deadline, [this] { return stopped_; });
   return !stopped_;
 }
 
-void Http::stop() {
+void Transport::stop() {
   const std::lock_guard lock(mutex_);
   stopped_ = true;
-  stop_signal_.notify_all();
+  stop_cv_.notify_all();
   curl_multi_wakeup(multi_.get());
 }
 
-bool Http::stopped() {
+bool Transport::is_stopped() {
   const std::lock_guard lock(mutex_);
   return stopped_;
 }

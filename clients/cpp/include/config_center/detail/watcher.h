@@ -14,7 +14,7 @@
 namespace config_center::detail {
 
 // A snapshot that is not decoded yet.
-struct Document {
+struct RawSnapshot {
   std::string body;  // JSON with the member "values"
   std::string cursor;
   std::uint64_t revision = 0;
@@ -23,31 +23,31 @@ struct Document {
 };
 
 // Gives a snapshot to the program. Returns the reason of a refusal, or "" if the program has accepted it.
-using Apply = std::function<std::string(const Document&)>;
+using ApplyCallback = std::function<std::string(const RawSnapshot&)>;
 
-class Loop;
+class WatchLoop;
 
 // Runs the protocol: the start in the constructor, which throws Error, and then the loop on its own thread.
-class Connection {
+class Watcher {
  public:
-  Connection(const std::string& application, const Settings& settings, Apply apply);
+  Watcher(const std::string& application, const Settings& settings, ApplyCallback apply);
   // Stops the thread. Waits for its end, unless it is the calling thread.
-  ~Connection();
+  ~Watcher();
 
   // Stops the thread, and does not wait for it.
   void stop();
 
  private:
-  std::shared_ptr<Loop> loop_;
+  std::shared_ptr<WatchLoop> loop_;
   std::thread thread_;
 };
 
 void log(const Logger& logger, Level level, const std::string& message) noexcept;
 
 // Describes the exception that is being handled, in at least one character.
-std::string exception_message();
+std::string current_exception_message();
 
 // Returns valid UTF-8 of at most 300 bytes.
-std::string shorten(const std::string& reason);
+std::string truncate_reason(const std::string& reason);
 
 }  // namespace config_center::detail

@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// readOwnFile reads only a regular file of this user: in a shared folder, others can create files, links and pipes.
-func readOwnFile(path string) ([]byte, error) {
+// readPrivateFile reads only a regular file of this user: in a shared folder, others can create files, links and pipes.
+func readPrivateFile(path string) ([]byte, error) {
 	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,107 @@
+"""Which server is asked and when, and what its response means."""
+
+import contextlib
+import json
+import random
+import time
+from dataclasses import dataclass
+from typing import Any
+from urllib.parse import SplitResult
+
+from ._transport import Transport
+from ._snapshot import RawSnapshot, parse_snapshot
+from ._errors import SettingsError
+from ._settings import Settings
+
+LONG_POLL_WAIT = 10
+REQUEST_TIMEOUT = 5  # in addition to the wait
+
+_random = random.SystemRandom()  # independent of the program's random.seed()
+
+
+@dataclass
+class PollResult:
+    """Without a document and an error, nothing has changed."""
+
+    snapshot: RawSnapshot | None = None
+    error: str | None = None
+    rejected: bool = False
+    stale: bool = False
+    retry_after: float = 0
+
+
+@dataclass
+class _Server:
+    url: SplitResult
+    not_before: float = float("-inf")
+    backoff: float = 0
+    tried: bool = False
+
+
+class ServerPool:
+    """For one thread."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.transport = Transport(settings)
+        self._settings = settings
+        self._servers = [_Server(url) for url in settings.servers]
+        _random.shuffle(self._servers)
+        self._current = self._servers[0]
+
+    def all_tried(self) -> bool:
+        return all(server.tried for server in self._servers)
+
+    def poll(self, report: dict[str, str | None], *, wait: bool, deadline: float = float("inf")) -> PollResult | None:
+        """Waits until a server may be asked, and sends one request. None after the deadline or an abort."""
+        server = self._current
+        delay = max(0, min(server.not_before, deadline) - time.monotonic())
+        if self.transport.aborted.wait(delay) or max(server.not_before, time.monotonic()) >= deadline:
+            return None
+        started_at = time.monotonic()
+        payload = {**self._settings.selection, **report, "wait": f"{LONG_POLL_WAIT}s" if wait else None}
+        result = self._request(
+            server.url, payload, min(deadline, started_at + REQUEST_TIMEOUT + (LONG_POLL_WAIT if wait else 0))
+        )
+        if self.transport.aborted.is_set():
+            return None
+
+        server.tried = True
+        server.backoff = min(1, server.backoff * 2 or 0.1) if result.error and not result.rejected else 0
+        delay = (5 if result.rejected else server.backoff) * _random.uniform(0.5, 1)
+        server.not_before = time.monotonic() + max(delay, min(result.retry_after, 60) * _random.uniform(1, 1.2))
+        if wait and not result.error and (not result.snapshot or result.snapshot.cursor == report["after"]):
+            server.not_before = max(
+                server.not_before, started_at + 0.1
+            )  # no busy loop if a proxy ends each wait at once
+        if result.error or result.stale:
+            self.transport.close()
+            self._current = min(self._servers, key=lambda other: other.not_before)
+        return result
+
+    def _request(self, url: SplitResult, payload: dict[str, Any], deadline: float) -> PollResult:
+        body = json.dumps({name: value for name, value in payload.items() if value}).encode()
+        try:
+            response, content = self.transport.post(url, body, deadline)
+        except Exception as error:
+            # The text of another error, such as BadStatusLine, can quote the response.
+            known = isinstance(error, OSError | SettingsError)
+            return PollResult(error=f"{url.geturl()}: {str(error).rstrip('.') if known else type(error).__name__}")
+
+        result = PollResult(stale=response.getheader("X-Config-Stale", "").strip() == "true")
+        if (seconds := response.getheader("Retry-After", "").strip()).isdecimal():
+            result.retry_after = float(seconds)
+        if response.status == 200:
+            result.snapshot = parse_snapshot(content)
+        if not result.snapshot and not (response.status == 204 and payload["wait"]):
+            message = _parse_error_message(content)
+            result.rejected = response.status in (400, 401, 403, 404) and message is not None and not result.stale
+            result.error = f"{url.geturl()}: status {response.status}: {message or 'not a snapshot'}"
+        return result
+
+
+def _parse_error_message(body: bytes) -> str | None:
+    with contextlib.suppress(ValueError, RecursionError):
+        match json.loads(body):
+            case {"error": {"message": str(message)}}:
+                return message.rstrip(".")
+    return None
