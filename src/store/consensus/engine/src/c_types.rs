@@ -9,7 +9,7 @@ use raft::eraftpb::{
     ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType, Snapshot,
 };
 
-use crate::engine::{encode, Work};
+use crate::engine::{encode, ReadyBatch};
 
 #[repr(C)]
 #[derive(Clone, Copy)]
@@ -93,7 +93,7 @@ pub struct CMember {
     pub learner: bool,
 }
 
-/// The pointers refer to `kept`, which C does not see.
+/// The pointers refer to `buffers`, which C does not see.
 #[repr(C)]
 pub struct CReady {
     pub number: u64,
@@ -111,14 +111,14 @@ pub struct CReady {
     committed_n: usize,
     reads: *const CRead,
     reads_n: usize,
-    kept: Kept,
+    buffers: ReadyBuffers,
 }
 
-struct Kept {
-    _work: Work,
+struct ReadyBuffers {
+    _batch: ReadyBatch,
     _encoded: Vec<Vec<u8>>,
     _messages: Vec<CMessage>,
-    _messages_after: Vec<CMessage>,
+    _persisted_messages: Vec<CMessage>,
     _entries: Vec<CEntry>,
     _committed: Vec<CEntry>,
     _reads: Vec<CRead>,
@@ -127,11 +127,11 @@ struct Kept {
 /// cc_raft.h allows another thread to read and free a cc_ready.
 const _: fn() = || {
     fn is_send<T: Send>() {}
-    is_send::<Work>();
+    is_send::<ReadyBatch>();
 };
 
 /// A view. It is valid as long as `bytes` is neither changed nor dropped; moving the owner of the heap memory is fine.
-pub fn view(bytes: &[u8]) -> CBytes {
+pub fn borrow_bytes(bytes: &[u8]) -> CBytes {
     CBytes { data: bytes.as_ptr().cast(), size: bytes.len() }
 }
 
@@ -158,7 +158,7 @@ impl CBytes {
 
     /// C has to give them back with cc_bytes_free().
     pub fn leak(bytes: Vec<u8>) -> CBytes {
-        view(Box::leak(bytes.into_boxed_slice()))
+        borrow_bytes(Box::leak(bytes.into_boxed_slice()))
     }
 }
 
@@ -174,9 +174,14 @@ impl CSnapshot {
     }
 
     /// `members`: those of the snapshot, encoded. Both have to outlive the view.
-    pub fn view_of(snapshot: &Snapshot, members: &[u8]) -> CSnapshot {
+    pub fn borrow_from(snapshot: &Snapshot, members: &[u8]) -> CSnapshot {
         let metadata = snapshot.get_metadata();
-        CSnapshot { index: metadata.index, term: metadata.term, members: view(members), data: view(&snapshot.data) }
+        CSnapshot {
+            index: metadata.index,
+            term: metadata.term,
+            members: borrow_bytes(members),
+            data: borrow_bytes(&snapshot.data),
+        }
     }
 }
 
@@ -192,15 +197,15 @@ impl CEntry {
         }
     }
 
-    fn view_of(entry: &Entry) -> CEntry {
-        let data = view(&entry.data);
+    fn borrow_from(entry: &Entry) -> CEntry {
+        let data = borrow_bytes(&entry.data);
         CEntry { index: entry.index, term: entry.term, kind: entry.entry_type as u64, data, members: NO_BYTES }
     }
 }
 
 /// # Safety
 /// As of `slice`.
-pub unsafe fn to_change(changes: *const CChange, n: usize, context: CBytes) -> ConfChangeV2 {
+pub unsafe fn to_conf_change(changes: *const CChange, n: usize, context: CBytes) -> ConfChangeV2 {
     let mut out = ConfChangeV2 { context: context.copy(), ..Default::default() };
     for change in slice(changes, n) {
         let change_type = match change.kind {
@@ -217,62 +222,62 @@ fn encode_messages(messages: &[Message], encoded: &mut Vec<Vec<u8>>) -> Vec<CMes
     let encode_one = |message: &Message| {
         let bytes = encode(message);
         let kind = (message.msg_type == MessageType::MsgSnapshot) as u64;
-        let out = CMessage { to: message.to, kind, bytes: view(&bytes) };
+        let out = CMessage { to: message.to, kind, bytes: borrow_bytes(&bytes) };
         encoded.push(bytes);
         out
     };
     messages.iter().map(encode_one).collect()
 }
 
-fn read_view(read: &raft::ReadState) -> Option<CRead> {
+fn to_c_read(read: &raft::ReadState) -> Option<CRead> {
     let context = u64::from_be_bytes(read.request_ctx[..].try_into().ok()?);
     Some(CRead { index: read.index, context })
 }
 
 impl CReady {
-    pub fn new(mut work: Work) -> Box<CReady> {
+    pub fn new(mut batch: ReadyBatch) -> Box<CReady> {
         let mut encoded = vec![];
-        let messages = encode_messages(&work.messages, &mut encoded);
-        let messages_after = encode_messages(&work.messages_after_write, &mut encoded);
-        work.messages.clear(); // their entries are in `encoded` now
-        work.messages_after_write.clear();
+        let messages = encode_messages(&batch.messages, &mut encoded);
+        let persisted_messages = encode_messages(&batch.persisted_messages, &mut encoded);
+        batch.messages.clear(); // their entries are in `encoded` now
+        batch.persisted_messages.clear();
 
-        let entries: Vec<CEntry> = work.entries.iter().map(CEntry::view_of).collect();
-        let mut committed: Vec<CEntry> = work.committed.iter().map(CEntry::view_of).collect();
+        let entries: Vec<CEntry> = batch.entries.iter().map(CEntry::borrow_from).collect();
+        let mut committed: Vec<CEntry> = batch.committed.iter().map(CEntry::borrow_from).collect();
         let is_change = |entry: &&mut CEntry| entry.kind == EntryType::EntryConfChangeV2 as u64;
-        for (entry, change) in committed.iter_mut().filter(is_change).zip(&work.changes) {
-            entry.members = view(&change.members);
-            entry.data = view(&change.context);
+        for (entry, change) in committed.iter_mut().filter(is_change).zip(&batch.changes) {
+            entry.members = borrow_bytes(&change.members);
+            entry.data = borrow_bytes(&change.context);
         }
-        let reads: Vec<CRead> = work.reads.iter().filter_map(read_view).collect();
+        let reads: Vec<CRead> = batch.reads.iter().filter_map(to_c_read).collect();
 
         let mut snapshot = CSnapshot { index: 0, term: 0, members: NO_BYTES, data: NO_BYTES };
-        if !work.snapshot.is_empty() {
-            let members = encode(work.snapshot.get_metadata().get_conf_state());
-            snapshot = CSnapshot::view_of(&work.snapshot, &members);
+        if !batch.snapshot.is_empty() {
+            let members = encode(batch.snapshot.get_metadata().get_conf_state());
+            snapshot = CSnapshot::borrow_from(&batch.snapshot, &members);
             encoded.push(members);
         }
         Box::new(CReady {
-            number: work.number,
-            vote_changed: work.vote_changed,
-            term: work.hard_state.term,
-            vote: work.hard_state.vote,
+            number: batch.number,
+            vote_changed: batch.vote_changed,
+            term: batch.hard_state.term,
+            vote: batch.hard_state.vote,
             now: messages.as_ptr(),
             now_n: messages.len(),
             snapshot,
             entries: entries.as_ptr(),
             entries_n: entries.len(),
-            after: messages_after.as_ptr(),
-            after_n: messages_after.len(),
+            after: persisted_messages.as_ptr(),
+            after_n: persisted_messages.len(),
             committed: committed.as_ptr(),
             committed_n: committed.len(),
             reads: reads.as_ptr(),
             reads_n: reads.len(),
-            kept: Kept {
-                _work: work,
+            buffers: ReadyBuffers {
+                _batch: batch,
                 _encoded: encoded,
                 _messages: messages,
-                _messages_after: messages_after,
+                _persisted_messages: persisted_messages,
                 _entries: entries,
                 _committed: committed,
                 _reads: reads,

@@ -11,41 +11,41 @@ use raft::eraftpb::{ConfChangeV2, Entry, EntryType, HardState, Message, MessageT
 use raft::{Config, ProgressState, RawNode, ReadOnlyOption, Ready, StateRole, INVALID_ID, INVALID_INDEX};
 
 use crate::log_storage::LogStorage;
-use crate::rules::{keeps, Rule};
+use crate::rules::{is_enforced, Rule};
 
 pub struct Engine {
     pub node: RawNode<LogStorage>,
     /// State of the random number generator for election timeouts. 0: use that of raft-rs.
-    random: u64,
+    rng_state: u64,
     /// Number of the `Ready` whose snapshot is being written. 0: none.
-    snapshot_being_written: u64,
+    pending_snapshot_ready: u64,
     /// The commit index that this leader sent last.
-    announced: u64,
+    last_broadcast_commit: u64,
     /// Why the engine failed. Empty: it works.
     pub error: CString,
     pub failed: bool,
 }
 
 /// A membership change that was applied, as the application needs it.
-pub struct AppliedChange {
+pub struct AppliedConfChange {
     /// The encoded `ConfState` after the change.
     pub members: Vec<u8>,
     pub context: Vec<u8>,
 }
 
-/// What the application has to do, and its number for `written`.
-pub struct Work {
+/// What the application has to do, and its number for `on_persisted`.
+pub struct ReadyBatch {
     pub number: u64,
     pub vote_changed: bool,
     pub hard_state: HardState,
     pub messages: Vec<Message>,
     /// To be sent when everything here is on disk.
-    pub messages_after_write: Vec<Message>,
+    pub persisted_messages: Vec<Message>,
     pub snapshot: Snapshot,
     pub entries: Vec<Entry>,
     pub committed: Vec<Entry>,
     /// For each membership change in `committed`, in that order.
-    pub changes: Vec<AppliedChange>,
+    pub changes: Vec<AppliedConfChange>,
     pub reads: Vec<raft::ReadState>,
 }
 
@@ -65,10 +65,10 @@ impl Engine {
         // applied the one before, so all changes in a log except the last are committed. The caller knows about the
         // last one.
         let changes = entries.iter().rev().filter(|entry| entry.entry_type == EntryType::EntryConfChangeV2);
-        let last_but_one = changes.map(|entry| entry.index).nth(1).unwrap_or(0);
+        let second_to_last = changes.map(|entry| entry.index).nth(1).unwrap_or(0);
         hard_state.commit = hard_state.commit.max(index);
-        if keeps(Rule::CommittedMembers) {
-            hard_state.commit = hard_state.commit.max(last_but_one);
+        if is_enforced(Rule::CommittedMembers) {
+            hard_state.commit = hard_state.commit.max(second_to_last);
         }
 
         let mut first = entries.front().map_or(index + 1, |entry| entry.index);
@@ -83,19 +83,25 @@ impl Engine {
             return None; // entries are missing
         }
         let log =
-            LogStorage { hard_state, snapshot, first, truncated_term, entries, snapshot_wanted: Cell::new(false) };
+            LogStorage { hard_state, snapshot, first, truncated_term, entries, snapshot_needed: Cell::new(false) };
 
         config.applied = index;
         config.max_committed_size_per_ready = 16 << 20;
         config.check_quorum = true;
         config.pre_vote = true;
         config.read_only_option = ReadOnlyOption::Safe;
-        config.skip_bcast_commit = true; // see announce_commit
+        config.skip_bcast_commit = true; // see broadcast_commit
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let node = RawNode::new(&config, log, &logger).ok()?;
-        let random = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        let mut engine =
-            Engine { node, random, snapshot_being_written: 0, announced: 0, error: CString::default(), failed: false };
+        let rng_state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        let mut engine = Engine {
+            node,
+            rng_state,
+            pending_snapshot_ready: 0,
+            last_broadcast_commit: 0,
+            error: CString::default(),
+            failed: false,
+        };
         engine.randomize_election_timeout();
         Some(engine)
     }
@@ -103,19 +109,19 @@ impl Engine {
     /// raft-rs draws election timeouts from the thread's random numbers. With a seed a run can be repeated.
     fn randomize_election_timeout(&mut self) {
         let raft = &mut self.node.raft;
-        if self.random != 0 && raft.election_elapsed == 0 {
-            self.random ^= self.random << 13;
-            self.random ^= self.random >> 7;
-            self.random ^= self.random << 17;
+        if self.rng_state != 0 && raft.election_elapsed == 0 {
+            self.rng_state ^= self.rng_state << 13;
+            self.rng_state ^= self.rng_state >> 7;
+            self.rng_state ^= self.rng_state << 17;
             let min = raft.election_timeout();
-            raft.set_randomized_election_timeout(min + (self.random >> 11) as usize % min);
+            raft.set_randomized_election_timeout(min + (self.rng_state >> 11) as usize % min);
         }
     }
 
     /// A panic in raft-rs means that an invariant is broken. It ends this engine, not the process.
-    pub fn catch_panic<T>(&mut self, on_failure: T, call: impl FnOnce(&mut Self) -> T) -> T {
+    pub fn catch_panic<T>(&mut self, fallback: T, call: impl FnOnce(&mut Self) -> T) -> T {
         if self.failed {
-            return on_failure;
+            return fallback;
         }
         let result = catch_unwind(AssertUnwindSafe(|| {
             let value = call(self);
@@ -124,17 +130,18 @@ impl Engine {
         }));
         result.unwrap_or_else(|payload| {
             self.failed = true;
-            self.error = c_string(panic_text(&*payload));
-            on_failure
+            self.error = to_c_string(panic_message(&*payload));
+            fallback
         })
     }
 
     /// Rule: raft-rs panics when a single voter is elected before its whole log is on disk, or any voter starts an
     /// election while it installs a snapshot. So no election starts here before that.
-    fn may_campaign(&self) -> bool {
+    fn can_campaign(&self) -> bool {
         let log = &self.node.raft.raft_log;
         // A requested snapshot can end where the log on disk does.
-        (log.last_index() == log.persisted && self.snapshot_being_written == 0) || !keeps(Rule::NoTicksBeforePersisted)
+        (log.last_index() == log.persisted && self.pending_snapshot_ready == 0)
+            || !is_enforced(Rule::NoTicksBeforePersisted)
     }
 
     pub fn tick(&mut self) {
@@ -144,14 +151,14 @@ impl Engine {
         if raft.pending_request_snapshot != INVALID_INDEX && raft.raft_log.last_term() != raft.term {
             raft.pending_request_snapshot = INVALID_INDEX;
         }
-        if self.node.raft.state == StateRole::Leader || self.may_campaign() {
+        if self.node.raft.state == StateRole::Leader || self.can_campaign() {
             self.node.tick();
         }
     }
 
     /// A learner never campaigns: raft-rs checks that only for elections after a timeout.
     pub fn campaign(&mut self) {
-        if self.may_campaign() && self.node.raft.promotable() {
+        if self.can_campaign() && self.node.raft.promotable() {
             let _ = self.node.campaign(); // an error says only that the node is the leader already
         }
     }
@@ -167,7 +174,7 @@ impl Engine {
 
     /// Has the effect of a heartbeat, or of its response, on the timers. A real response would also make raft-rs send
     /// entries again that are still on their way.
-    pub fn alive(&mut self, member: u64) {
+    pub fn record_contact(&mut self, member: u64) {
         let raft = &mut self.node.raft;
         if raft.state == StateRole::Follower && raft.leader_id == member {
             raft.election_elapsed = 0;
@@ -178,19 +185,19 @@ impl Engine {
 
     /// A follower that has its log and lost what the entries before it had made. False: not now.
     pub fn request_snapshot(&mut self) -> bool {
-        self.snapshot_being_written == 0 && self.node.request_snapshot().is_ok()
+        self.pending_snapshot_ready == 0 && self.node.request_snapshot().is_ok()
     }
 
     pub fn step(&mut self, from: u64, bytes: &Bytes) {
         // Rule: raft-rs panics when an election is started before a received snapshot is on disk. Messages may be
         // lost at any time, so all are dropped until then.
-        if self.snapshot_being_written != 0 && keeps(Rule::NoMessagesDuringSnapshot) {
+        if self.pending_snapshot_ready != 0 && is_enforced(Rule::NoMessagesDuringSnapshot) {
             return;
         }
         // The entries of the message share its bytes.
         let Ok(mut message) = Message::parse_from_carllerche_bytes(bytes) else { return };
         if message.request_snapshot != INVALID_INDEX && message.from == from {
-            self.snapshot_requested(&mut message);
+            self.handle_snapshot_request(&mut message);
         }
         // A member that has requested a snapshot replaces its whole log, also with an older snapshot that arrives late:
         // it would lose acknowledged entries. Without the request, raft-rs compares the two.
@@ -202,31 +209,31 @@ impl Engine {
         // Rule: raft-rs does not check the receiver of a message, and may panic. An address may now belong to another
         // node.
         let addressed = message.from == from && message.to == self.node.raft.id;
-        if addressed || !keeps(Rule::OwnMessagesOnly) {
+        if addressed || !is_enforced(Rule::OwnMessagesOnly) {
             let _ = self.node.step(message); // an error says only that the message was ignored
         }
     }
 
     /// raft-rs takes a higher term, a leader and proposals from any sender, and panics on some malformed messages.
-    pub fn allows_from_observer(&self, message: &Message) -> bool {
+    pub fn is_allowed_from_observer(&self, message: &Message) -> bool {
         let raft = &self.node.raft;
-        let highest = message.index.max(message.reject_hint).max(message.request_snapshot);
+        let max_index = message.index.max(message.reject_hint).max(message.request_snapshot);
         match message.msg_type {
             MessageType::MsgAppendResponse | MessageType::MsgHeartbeatResponse => {
-                message.term == raft.term && highest <= raft.raft_log.last_index()
+                message.term == raft.term && max_index <= raft.raft_log.last_index()
             }
             MessageType::MsgReadIndex => {
                 let has_context = message.entries.len() == 1 && message.entries[0].data.len() == 8;
-                message.term == 0 && has_context && highest == 0
+                message.term == 0 && has_context && max_index == 0
             }
             _ => false,
         }
     }
 
-    pub fn written(&mut self, number: u64) {
+    pub fn on_persisted(&mut self, number: u64) {
         self.node.on_persist_ready(number);
-        if self.snapshot_being_written != 0 && self.snapshot_being_written <= number {
-            self.snapshot_being_written = 0;
+        if self.pending_snapshot_ready != 0 && self.pending_snapshot_ready <= number {
+            self.pending_snapshot_ready = 0;
             self.node.advance_apply();
         }
     }
@@ -249,7 +256,7 @@ impl Engine {
         message.set_entries(entries.into());
         match self.node.step(message) {
             Ok(()) => {
-                self.announced = self.node.raft.raft_log.committed;
+                self.last_broadcast_commit = self.node.raft.raft_log.committed;
                 self.node.raft.raft_log.last_index() + 1 - count
             }
             Err(_) => 0,
@@ -257,10 +264,10 @@ impl Engine {
     }
 
     /// raft-rs can send a new commit index at once. Here the next entries carry it, if they follow soon enough.
-    pub fn announce_commit(&mut self) {
+    pub fn broadcast_commit(&mut self) {
         let raft = &mut self.node.raft;
-        if raft.state == StateRole::Leader && self.announced < raft.raft_log.committed {
-            self.announced = raft.raft_log.committed;
+        if raft.state == StateRole::Leader && self.last_broadcast_commit < raft.raft_log.committed {
+            self.last_broadcast_commit = raft.raft_log.committed;
             raft.bcast_append();
         }
     }
@@ -271,21 +278,21 @@ impl Engine {
     }
 
     /// A membership change is in the log and not applied yet, or the group is in a joint configuration.
-    pub fn is_changing(&self) -> bool {
+    pub fn has_pending_conf_change(&self) -> bool {
         self.node.raft.has_pending_conf() || self.is_joint()
     }
 
     /// The index of the change; 0: not accepted.
-    pub fn change(&mut self, change: &ConfChangeV2) -> u64 {
+    pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> u64 {
         // During another change raft-rs answers Ok, and appends an empty entry instead.
-        if self.is_changing() || change.changes.is_empty() {
+        if self.has_pending_conf_change() || change.changes.is_empty() {
             return 0;
         }
         let entry_type = EntryType::EntryConfChangeV2;
         self.propose(vec![Entry { entry_type, data: encode(change).into(), ..Default::default() }])
     }
 
-    pub fn take(&mut self) -> Option<Work> {
+    pub fn take_ready(&mut self) -> Option<ReadyBatch> {
         if !self.node.has_ready() {
             return None;
         }
@@ -293,17 +300,17 @@ impl Engine {
         let vote_changed = self.store_hard_state(&ready);
         let snapshot = ready.snapshot().clone();
         if !snapshot.is_empty() {
-            self.node.mut_store().install(snapshot.clone());
-            self.snapshot_being_written = ready.number();
+            self.node.mut_store().apply_snapshot(snapshot.clone());
+            self.pending_snapshot_ready = ready.number();
         }
         let entries = ready.take_entries();
         self.node.mut_store().append(&entries);
-        let mut work = Work {
+        let mut batch = ReadyBatch {
             number: ready.number(),
             vote_changed,
             hard_state: HardState::default(),
             messages: ready.take_messages(),
-            messages_after_write: ready.take_persisted_messages(),
+            persisted_messages: ready.take_persisted_messages(),
             snapshot,
             entries,
             committed: ready.take_committed_entries(),
@@ -311,24 +318,24 @@ impl Engine {
             reads: ready.take_read_states(),
         };
         self.node.advance_append_async(ready);
-        for message in work.messages.iter().filter(|message| message.msg_type == MessageType::MsgSnapshot) {
-            self.snapshot_offered(message.to, message.get_snapshot().get_metadata().index);
+        for message in batch.messages.iter().filter(|message| message.msg_type == MessageType::MsgSnapshot) {
+            self.on_snapshot_sent(message.to, message.get_snapshot().get_metadata().index);
         }
 
         let is_change = |entry: &&Entry| entry.entry_type == EntryType::EntryConfChangeV2;
-        for entry in work.committed.iter().filter(is_change) {
-            work.changes.push(self.apply_change(entry));
+        for entry in batch.committed.iter().filter(is_change) {
+            batch.changes.push(self.apply_conf_change(entry));
         }
-        if !work.committed.is_empty() {
+        if !batch.committed.is_empty() {
             self.node.advance_apply();
         }
-        work.hard_state = self.node.store().hard_state.clone();
-        Some(work)
+        batch.hard_state = self.node.store().hard_state.clone();
+        Some(batch)
     }
 
     /// A member that needs a snapshot repeats its request until it has installed one, and accepts no entries until
     /// then.
-    fn snapshot_requested(&mut self, request: &mut Message) {
+    fn handle_snapshot_request(&mut self, request: &mut Message) {
         let raft = &self.node.raft;
         let Some(progress) = raft.prs().get(request.from) else { return };
         if progress.state == ProgressState::Snapshot {
@@ -348,7 +355,7 @@ impl Engine {
 
     /// After a snapshot, raft-rs continues with a member only if its response has a higher index. A member that has
     /// requested the snapshot may already have the log up to there, so it would never continue.
-    fn snapshot_offered(&mut self, to: u64, index: u64) {
+    fn on_snapshot_sent(&mut self, to: u64, index: u64) {
         if let Some(progress) = self.node.raft.mut_prs().get_mut(to) {
             progress.pending_request_snapshot = INVALID_INDEX;
             progress.matched = progress.matched.min(index - 1);
@@ -364,17 +371,17 @@ impl Engine {
         vote_changed
     }
 
-    fn apply_change(&mut self, entry: &Entry) -> AppliedChange {
+    fn apply_conf_change(&mut self, entry: &Entry) -> AppliedConfChange {
         let change = ConfChangeV2::parse_from_bytes(&entry.data).expect("a committed membership change is valid");
         let members = self.node.apply_conf_change(&change).expect("a committed membership change can be applied");
         // Rule: a leader that is no longer a voter steps down. In raft-rs it remains leader, refuses every proposal,
         // and panics when its next entry is on disk.
         let raft = &mut self.node.raft;
-        if raft.state != StateRole::Follower && !raft.promotable() && keeps(Rule::StepDown) {
+        if raft.state != StateRole::Follower && !raft.promotable() && is_enforced(Rule::StepDown) {
             let term = raft.term;
             raft.become_follower(term, 0);
         }
-        AppliedChange { members: encode(&members), context: change.context.to_vec() }
+        AppliedConfChange { members: encode(&members), context: change.context.to_vec() }
     }
 }
 
@@ -382,11 +389,11 @@ pub fn encode(message: &impl protobuf::Message) -> Vec<u8> {
     message.write_to_bytes().expect("encoding needs only memory")
 }
 
-pub fn panic_text(payload: &(dyn Any + Send)) -> &str {
+pub fn panic_message(payload: &(dyn Any + Send)) -> &str {
     let text = payload.downcast_ref::<String>().map(String::as_str);
     text.or_else(|| payload.downcast_ref::<&str>().copied()).unwrap_or("panic without a text")
 }
 
-pub fn c_string(text: &str) -> CString {
+pub fn to_c_string(text: &str) -> CString {
     CString::new(text.replace('\0', " ")).expect("NUL bytes were replaced")
 }

@@ -15,14 +15,14 @@ use raft::eraftpb::{ConfChangeV2, ConfState, Entry, HardState, Message, MessageT
 use raft::{Config, ProgressState, SnapshotStatus, StateRole};
 
 use c_types::*;
-use engine::{c_string, encode, panic_text, Engine};
+use engine::{encode, panic_message, to_c_string, Engine};
 
 #[no_mangle]
 pub extern "C" fn cc_raft_set_panic_hook(hook: Option<extern "C" fn(*const c_char)>) {
     std::panic::set_hook(Box::new(move |panic| {
         let Some(hook) = hook else { return };
-        let place = panic.location().map(|at| format!(" ({}:{})", at.file(), at.line())).unwrap_or_default();
-        hook(c_string(&format!("{}{place}", panic_text(panic.payload()))).as_ptr());
+        let location = panic.location().map(|at| format!(" ({}:{})", at.file(), at.line())).unwrap_or_default();
+        hook(to_c_string(&format!("{}{location}", panic_message(panic.payload()))).as_ptr());
     }));
 }
 
@@ -33,7 +33,7 @@ pub unsafe extern "C" fn cc_members(voters: *const u64, n: usize, learners: *con
 
 #[no_mangle]
 pub unsafe extern "C" fn cc_change_data(changes: *const CChange, n: usize, context: CBytes) -> CBytes {
-    CBytes::leak(encode(&to_change(changes, n, context)))
+    CBytes::leak(encode(&to_conf_change(changes, n, context)))
 }
 
 #[no_mangle]
@@ -104,10 +104,10 @@ pub extern "C" fn cc_raft_error(engine: &Engine) -> *const c_char {
     engine.error.as_ptr()
 }
 
-/// Calls `run`. False: the engine has failed, now or before.
-fn run(engine: &mut Engine, run: impl FnOnce(&mut Engine)) -> bool {
+/// Calls `operation`. False: the engine has failed, now or before.
+fn run(engine: &mut Engine, operation: impl FnOnce(&mut Engine)) -> bool {
     engine.catch_panic(false, |engine| {
-        run(engine);
+        operation(engine);
         true
     })
 }
@@ -129,7 +129,7 @@ pub extern "C" fn cc_raft_forget_leader(engine: &mut Engine, leader: u64) -> boo
 
 #[no_mangle]
 pub extern "C" fn cc_raft_alive(engine: &mut Engine, member: u64) -> bool {
-    run(engine, |engine| engine.alive(member))
+    run(engine, |engine| engine.record_contact(member))
 }
 
 #[no_mangle]
@@ -145,12 +145,12 @@ pub unsafe extern "C" fn cc_raft_step(engine: &mut Engine, from: u64, message: C
 
 #[no_mangle]
 pub unsafe extern "C" fn cc_raft_allows_from_observer(engine: &Engine, message: CBytes) -> bool {
-    Message::parse_from_bytes(message.as_slice()).is_ok_and(|message| engine.allows_from_observer(&message))
+    Message::parse_from_bytes(message.as_slice()).is_ok_and(|message| engine.is_allowed_from_observer(&message))
 }
 
 #[no_mangle]
 pub extern "C" fn cc_raft_written(engine: &mut Engine, number: u64) -> bool {
-    run(engine, |engine| engine.written(number))
+    run(engine, |engine| engine.on_persisted(number))
 }
 
 #[no_mangle]
@@ -179,7 +179,7 @@ pub extern "C" fn cc_raft_forget_applied(engine: &mut Engine) -> bool {
     run(engine, |engine| {
         let log = &engine.node.raft.raft_log;
         let until = log.applied.min(log.persisted);
-        engine.node.mut_store().forget(until);
+        engine.node.mut_store().truncate_prefix(until);
     })
 }
 
@@ -197,13 +197,13 @@ pub unsafe extern "C" fn cc_raft_change(
     n: usize,
     context: CBytes,
 ) -> u64 {
-    let change = to_change(changes, n, context);
-    engine.catch_panic(0, |engine| engine.change(&change))
+    let change = to_conf_change(changes, n, context);
+    engine.catch_panic(0, |engine| engine.propose_conf_change(&change))
 }
 
 #[no_mangle]
 pub extern "C" fn cc_raft_announce_commit(engine: &mut Engine) -> bool {
-    run(engine, Engine::announce_commit)
+    run(engine, Engine::broadcast_commit)
 }
 
 #[no_mangle]
@@ -218,7 +218,9 @@ pub extern "C" fn cc_raft_read(engine: &mut Engine, context: u64) -> bool {
 
 #[no_mangle]
 pub extern "C" fn cc_raft_take(engine: &mut Engine) -> *mut CReady {
-    engine.catch_panic(null_mut(), |engine| engine.take().map_or(null_mut(), |work| Box::into_raw(CReady::new(work))))
+    engine.catch_panic(null_mut(), |engine| {
+        engine.take_ready().map_or(null_mut(), |batch| Box::into_raw(CReady::new(batch)))
+    })
 }
 
 #[no_mangle]
@@ -231,7 +233,7 @@ pub unsafe extern "C" fn cc_ready_free(ready: *mut CReady) {
 #[no_mangle]
 pub extern "C" fn cc_raft_status(engine: &Engine, out: &mut CStatus) {
     let raft = &engine.node.raft;
-    let leads = raft.state == StateRole::Leader && !engine.failed;
+    let is_leader = raft.state == StateRole::Leader && !engine.failed;
     *out = CStatus {
         role: if engine.failed { 0 } else { raft.state as u64 },
         term: raft.term,
@@ -244,9 +246,9 @@ pub extern "C" fn cc_raft_status(engine: &Engine, out: &mut CStatus) {
         applied: raft.raft_log.applied,
         transferee: raft.lead_transferee.unwrap_or(0),
         election_elapsed: raft.election_elapsed as u64,
-        may_change: leads && !engine.is_changing() && raft.lead_transferee.is_none(),
-        snapshot_wanted: engine.node.store().snapshot_wanted.get(),
-        reads: leads && raft.commit_to_current_term(),
+        may_change: is_leader && !engine.has_pending_conf_change() && raft.lead_transferee.is_none(),
+        snapshot_wanted: engine.node.store().snapshot_needed.get(),
+        reads: is_leader && raft.commit_to_current_term(),
     };
 }
 
@@ -266,16 +268,16 @@ pub extern "C" fn cc_raft_member(engine: &Engine, id: u64, out: &mut CMember) ->
 
 #[no_mangle]
 pub unsafe extern "C" fn cc_message_snapshot(message: CBytes, out: &mut CSnapshot) -> bool {
-    thread_local!(static KEPT: RefCell<(Snapshot, Vec<u8>)> = RefCell::default());
+    thread_local!(static BUFFERS: RefCell<(Snapshot, Vec<u8>)> = RefCell::default());
     let Ok(mut message) = Message::parse_from_bytes(message.as_slice()) else { return false };
     if message.msg_type != MessageType::MsgSnapshot {
         return false;
     }
     let snapshot = message.take_snapshot();
     let members = encode(snapshot.get_metadata().get_conf_state());
-    KEPT.with_borrow_mut(|kept| {
-        *kept = (snapshot, members);
-        *out = CSnapshot::view_of(&kept.0, &kept.1);
+    BUFFERS.with_borrow_mut(|buffers| {
+        *buffers = (snapshot, members);
+        *out = CSnapshot::borrow_from(&buffers.0, &buffers.1);
     });
     true
 }

@@ -6,7 +6,7 @@ use raft::eraftpb::{ConfState, Entry, HardState, Snapshot};
 use raft::util::entry_approximate_size;
 use raft::{Error, GetEntriesContext, RaftState, Storage, StorageError};
 
-use crate::rules::{keeps, Rule};
+use crate::rules::{is_enforced, Rule};
 
 /// The entries after the snapshot, and some before its end for followers that lag behind. The newest may not be on disk
 /// yet.
@@ -18,7 +18,7 @@ pub struct LogStorage {
     pub truncated_term: u64,
     pub entries: VecDeque<Entry>,
     /// raft-rs has requested a snapshot that this log does not have. Reset by `compact`.
-    pub snapshot_wanted: Cell<bool>,
+    pub snapshot_needed: Cell<bool>,
 }
 
 impl LogStorage {
@@ -34,7 +34,7 @@ impl LogStorage {
     }
 
     /// Replaces the whole log by a snapshot of the leader.
-    pub fn install(&mut self, snapshot: Snapshot) {
+    pub fn apply_snapshot(&mut self, snapshot: Snapshot) {
         self.first = snapshot.get_metadata().index + 1;
         self.truncated_term = snapshot.get_metadata().term;
         self.entries.clear();
@@ -43,13 +43,13 @@ impl LogStorage {
 
     /// Takes a snapshot of this node, and removes entries up to `until`.
     pub fn compact(&mut self, snapshot: Snapshot, until: u64) {
-        self.forget(until.min(snapshot.get_metadata().index));
+        self.truncate_prefix(until.min(snapshot.get_metadata().index));
         self.snapshot = snapshot;
-        self.snapshot_wanted.set(false);
+        self.snapshot_needed.set(false);
     }
 
     /// Removes entries up to `until`.
-    pub fn forget(&mut self, until: u64) {
+    pub fn truncate_prefix(&mut self, until: u64) {
         while self.first <= until {
             let Some(entry) = self.entries.pop_front() else { break };
             self.truncated_term = entry.term;
@@ -58,7 +58,7 @@ impl LogStorage {
     }
 }
 
-fn lists(members: &ConfState, id: u64) -> bool {
+fn is_member(members: &ConfState, id: u64) -> bool {
     [&members.voters, &members.learners, &members.voters_outgoing].iter().any(|ids| ids.contains(&id))
 }
 
@@ -113,13 +113,13 @@ impl Storage for LogStorage {
         // Rule: a receiver drops a snapshot that does not list it as a member, without an answer, and the leader would
         // wait for it forever. So the leader needs a newer snapshot first.
         let metadata = self.snapshot.get_metadata();
-        let lists_receiver = lists(metadata.get_conf_state(), to) || !keeps(Rule::SnapshotListsReceiver);
+        let lists_receiver = is_member(metadata.get_conf_state(), to) || !is_enforced(Rule::SnapshotListsReceiver);
         // The following entries may have been deleted. Then the receiver would immediately need another snapshot.
-        let followed = metadata.index + 1 >= self.first;
-        if lists_receiver && followed && metadata.index >= min_index {
+        let is_contiguous = metadata.index + 1 >= self.first;
+        if lists_receiver && is_contiguous && metadata.index >= min_index {
             return Ok(self.snapshot.clone());
         }
-        self.snapshot_wanted.set(true);
+        self.snapshot_needed.set(true);
         Err(Error::Store(StorageError::SnapshotTemporarilyUnavailable))
     }
 }

@@ -1,7 +1,7 @@
 //! Rules that raft-rs needs from its caller and does not check. Without one of them groups lose data or stop.
 //!
 //! With the feature `breakable-rules` a test can break them, one at a time, to show that the simulation notices.
-//! Without that feature `keeps` is always true, and the compiler removes the checks.
+//! Without that feature `is_enforced` is always true, and the compiler removes the checks.
 
 #[derive(Clone, Copy)]
 #[repr(u32)]
@@ -22,12 +22,12 @@ pub enum Rule {
 
 #[cfg(not(feature = "breakable-rules"))]
 #[inline(always)]
-pub fn keeps(_: Rule) -> bool {
+pub fn is_enforced(_: Rule) -> bool {
     true
 }
 
 #[cfg(feature = "breakable-rules")]
-pub use breakable::keeps;
+pub use breakable::is_enforced;
 
 #[cfg(feature = "breakable-rules")]
 mod breakable {
@@ -36,7 +36,7 @@ mod breakable {
 
     static BROKEN: AtomicU32 = AtomicU32::new(u32::MAX);
 
-    pub fn keeps(rule: Rule) -> bool {
+    pub fn is_enforced(rule: Rule) -> bool {
         BROKEN.load(Ordering::Relaxed) != rule as u32
     }
 
