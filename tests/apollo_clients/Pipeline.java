@@ -9,7 +9,7 @@ import java.util.Objects;
 public class Pipeline {
     static final String ENV = "DEV", CLUSTER = "default", NAMESPACE = "application";
 
-    static void expect(Object actual, Object expected) {
+    static void assertEqual(Object actual, Object expected) {
         if (!Objects.equals(actual, expected)) throw new AssertionError(actual + " is not " + expected);
     }
 
@@ -22,32 +22,32 @@ public class Pipeline {
         return item;
     }
 
-    public static void main(String[] arguments) {
+    public static void main(String[] args) {
         ApolloOpenApiClient client =
-                ApolloOpenApiClient.newBuilder().withPortalUrl(arguments[0]).withToken(arguments[1]).build();
-        String app = arguments[2];
+                ApolloOpenApiClient.newBuilder().withPortalUrl(args[0]).withToken(args[1]).build();
+        String app = args[2];
         NamespaceReleaseDTO request = new NamespaceReleaseDTO();
         request.setReleaseTitle("A title");
         request.setReleasedBy("apollo");
 
-        expect(client.getLatestActiveRelease(app, ENV, CLUSTER, NAMESPACE), null);
-        expect(client.createItem(app, ENV, CLUSTER, NAMESPACE, item("greeting", "你好")).getValue(), "你好");
+        assertEqual(client.getLatestActiveRelease(app, ENV, CLUSTER, NAMESPACE), null);
+        assertEqual(client.createItem(app, ENV, CLUSTER, NAMESPACE, item("greeting", "你好")).getValue(), "你好");
         client.createOrUpdateItem(app, ENV, CLUSTER, NAMESPACE, item("/a/b?", "x=1\ny"));
         Map<String, String> first = Map.of("greeting", "你好", "/a/b?", "x=1\ny");
-        expect(client.publishNamespace(app, ENV, CLUSTER, NAMESPACE, request).getConfigurations(), first);
+        assertEqual(client.publishNamespace(app, ENV, CLUSTER, NAMESPACE, request).getConfigurations(), first);
 
         client.updateItem(app, ENV, CLUSTER, NAMESPACE, item("greeting", "bye"));
         client.removeItem(app, ENV, CLUSTER, NAMESPACE, "/a/b?", "apollo");
-        expect(client.getItem(app, ENV, CLUSTER, NAMESPACE, "/a/b?"), null);
-        expect(client.getItem(app, ENV, CLUSTER, NAMESPACE, "greeting").getValue(), "bye");
-        expect(client.findItemsByNamespace(app, ENV, CLUSTER, NAMESPACE, 0, 10).getTotal(), 1L);
-        expect(client.getNamespace(app, ENV, CLUSTER, NAMESPACE).getItems().get(0).getKey(), "greeting");
-        expect(client.getNamespaces(app, ENV, CLUSTER).get(0).getNamespaceName(), NAMESPACE);
+        assertEqual(client.getItem(app, ENV, CLUSTER, NAMESPACE, "/a/b?"), null);
+        assertEqual(client.getItem(app, ENV, CLUSTER, NAMESPACE, "greeting").getValue(), "bye");
+        assertEqual(client.findItemsByNamespace(app, ENV, CLUSTER, NAMESPACE, 0, 10).getTotal(), 1L);
+        assertEqual(client.getNamespace(app, ENV, CLUSTER, NAMESPACE).getItems().get(0).getKey(), "greeting");
+        assertEqual(client.getNamespaces(app, ENV, CLUSTER).get(0).getNamespaceName(), NAMESPACE);
         OpenReleaseDTO second = client.publishNamespace(app, ENV, CLUSTER, NAMESPACE, request);
-        expect(second.getConfigurations(), Map.of("greeting", "bye"));
-        expect(Math.abs(second.getDataChangeCreatedTime().getTime() - System.currentTimeMillis()) < 1_800_000, true);
+        assertEqual(second.getConfigurations(), Map.of("greeting", "bye"));
+        assertEqual(Math.abs(second.getDataChangeCreatedTime().getTime() - System.currentTimeMillis()) < 1_800_000, true);
 
         client.rollbackRelease(ENV, second.getId(), "apollo");
-        expect(client.getLatestActiveRelease(app, ENV, CLUSTER, NAMESPACE).getConfigurations(), first);
+        assertEqual(client.getLatestActiveRelease(app, ENV, CLUSTER, NAMESPACE).getConfigurations(), first);
     }
 }

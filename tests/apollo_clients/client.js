@@ -1,20 +1,20 @@
 // ctrip-apollo: client.js META_SERVER APPLICATION. After "ready" it waits for a change of the key greeting.
 const apollo = require('ctrip-apollo')
 
-const same = (seen, wanted) => {
-  if (seen !== wanted) throw new Error(`${seen}, not ${wanted}`)
+const assertEqual = (actual, expected) => {
+  if (actual !== expected) throw new Error(`${actual}, not ${expected}`)
 }
 
 const main = async () => {
   const namespace = await apollo({ host: process.argv[2], appId: process.argv[3] }).namespace('application').ready()
-  same(namespace.get('greeting'), '你好, world')
+  assertEqual(namespace.get('greeting'), '你好, world')
   const changed = new Promise((resolve, reject) => {
     namespace.on('change', resolve)
     setTimeout(() => reject(new Error('no change is heard')), 60000)
   })
   console.log('ready')
-  same((await changed).key, 'greeting')
-  same(namespace.get('greeting'), 'bye')
+  assertEqual((await changed).key, 'greeting')
+  assertEqual(namespace.get('greeting'), 'bye')
   console.log('done')
 }
 

@@ -12,14 +12,14 @@ import (
 	"github.com/apolloconfig/agollo/v4/storage"
 )
 
-type listener struct{ heard chan *storage.ChangeEvent }
+type listener struct{ events chan *storage.ChangeEvent }
 
-func (l listener) OnChange(event *storage.ChangeEvent)     { l.heard <- event }
+func (l listener) OnChange(event *storage.ChangeEvent)     { l.events <- event }
 func (l listener) OnNewestChange(*storage.FullChangeEvent) {}
 
-func same(got, wanted any) {
-	if fmt.Sprint(got) != fmt.Sprint(wanted) {
-		panic(fmt.Sprintf("%v, not %v", got, wanted))
+func assertEqual(got, want any) {
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		panic(fmt.Sprintf("%v, not %v", got, want))
 	}
 }
 
@@ -31,16 +31,16 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	same(client.GetStringValue("greeting", "?"), "你好, world")
-	same(client.GetStringValue("nothing", "fallback"), "fallback")
-	same(client.GetConfig("rules.yaml").GetIntValue("server.port", 0), 8080)
+	assertEqual(client.GetStringValue("greeting", "?"), "你好, world")
+	assertEqual(client.GetStringValue("nothing", "fallback"), "fallback")
+	assertEqual(client.GetConfig("rules.yaml").GetIntValue("server.port", 0), 8080)
 	changes := listener{make(chan *storage.ChangeEvent, 10)}
 	client.AddChangeListener(changes)
 	fmt.Println("ready")
 	fmt.Scanln()
 	select {
-	case event := <-changes.heard:
-		same(event.Namespace+" "+fmt.Sprint(event.Changes["greeting"].NewValue), "application bye")
+	case event := <-changes.events:
+		assertEqual(event.Namespace+" "+fmt.Sprint(event.Changes["greeting"].NewValue), "application bye")
 	case <-time.After(60 * time.Second):
 		panic("no change is heard")
 	}

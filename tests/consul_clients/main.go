@@ -22,9 +22,9 @@ func must(err error) {
 	}
 }
 
-func same[T comparable](got, wanted T) {
-	if got != wanted {
-		panic(fmt.Sprintf("%v, not %v", got, wanted))
+func assertEqual[T comparable](got, want T) {
+	if got != want {
+		panic(fmt.Sprintf("%v, not %v", got, want))
 	}
 }
 
@@ -39,56 +39,56 @@ func get(key string, options *api.QueryOptions) (*api.KVPair, *api.QueryMeta) {
 	return pair, meta
 }
 
-func values() {
+func testValues() {
 	missing, meta := get("none", nil)
-	same(missing, nil)
-	same(meta.LastIndex > 0 && meta.KnownLeader, true)
+	assertEqual(missing, nil)
+	assertEqual(meta.LastIndex > 0 && meta.KnownLeader, true)
 	_, err := kv.Put(&api.KVPair{Key: prefix + "键 1", Value: []byte("值"), Flags: 1 << 63}, nil)
 	must(err)
 	pair, _ := get("键 1", &api.QueryOptions{RequireConsistent: true})
-	same(string(pair.Value), "值")
-	same(pair.Flags, 1<<63)
+	assertEqual(string(pair.Value), "值")
+	assertEqual(pair.Flags, 1<<63)
 	keys, _, err := kv.Keys(prefix, "", nil)
 	must(err)
-	same(fmt.Sprint(keys), fmt.Sprint([]string{prefix + "键 1"}))
+	assertEqual(fmt.Sprint(keys), fmt.Sprint([]string{prefix + "键 1"}))
 }
 
-func compareAndSet() {
+func testCompareAndSet() {
 	pair := &api.KVPair{Key: prefix + "cas", Value: []byte("1")}
-	for _, wanted := range []bool{true, false} {
-		done, _, err := kv.CAS(pair, nil)
+	for _, want := range []bool{true, false} {
+		ok, _, err := kv.CAS(pair, nil)
 		must(err)
-		same(done, wanted)
+		assertEqual(ok, want)
 	}
 	pair, _ = get("cas", nil)
 	deleted, _, err := kv.DeleteCAS(pair, nil)
 	must(err)
-	same(deleted, true)
+	assertEqual(deleted, true)
 }
 
-func transactions() {
+func testTransactions() {
 	put("a", "1")
-	done, response, _, err := kv.Txn(api.KVTxnOps{
+	ok, response, _, err := kv.Txn(api.KVTxnOps{
 		{Verb: api.KVSet, Key: prefix + "b", Value: []byte("2")},
 		{Verb: api.KVDelete, Key: prefix + "a"},
 		{Verb: api.KVGetTree, Key: prefix},
 	}, nil)
 	must(err)
-	same(done, true)
-	same(response.Results[1].Key+"="+string(response.Results[1].Value), prefix+"b=2")
-	done, response, _, err = kv.Txn(api.KVTxnOps{
+	assertEqual(ok, true)
+	assertEqual(response.Results[1].Key+"="+string(response.Results[1].Value), prefix+"b=2")
+	ok, response, _, err = kv.Txn(api.KVTxnOps{
 		{Verb: api.KVSet, Key: prefix + "c"},
 		{Verb: api.KVCheckIndex, Key: prefix + "b", Index: 1},
 	}, nil)
 	must(err)
-	same(done, false)
-	same(response.Errors[0].OpIndex, 1)
+	assertEqual(ok, false)
+	assertEqual(response.Errors[0].OpIndex, 1)
 	pair, _ := get("c", nil)
-	same(pair, nil)
+	assertEqual(pair, nil)
 }
 
 // The watches that programs are built on: each reports its own change and no other.
-func watches() {
+func testWatches() {
 	put("w/a", "1")
 	for _, parameters := range []map[string]any{
 		{"type": "key", "key": prefix + "w/a"},
@@ -96,14 +96,14 @@ func watches() {
 	} {
 		plan, err := watch.Parse(parameters)
 		must(err)
-		heard := make(chan struct{}, 100)
-		plan.Handler = func(uint64, any) { heard <- struct{}{} }
+		events := make(chan struct{}, 100)
+		plan.Handler = func(uint64, any) { events <- struct{}{} }
 		client, err := api.NewClient(api.DefaultConfig())
 		must(err)
 		go plan.RunWithClientAndHclog(client, nil)
 		for change := 0; change < 3; change++ {
 			select {
-			case <-heard:
+			case <-events:
 			case <-time.After(60 * time.Second):
 				panic("a watch hears nothing")
 			}
@@ -113,11 +113,11 @@ func watches() {
 	}
 }
 
-func locks() {
-	lock, err := api.NewClient(api.DefaultConfig())
+func testLocks() {
+	client, err := api.NewClient(api.DefaultConfig())
 	must(err)
-	_, _, err = lock.Session().Create(nil, nil)
-	same(err != nil, true)
+	_, _, err = client.Session().Create(nil, nil)
+	assertEqual(err != nil, true)
 }
 
 func main() {
@@ -126,13 +126,13 @@ func main() {
 	client, err := api.NewClient(api.DefaultConfig())
 	must(err)
 	kv = client.KV()
-	for i, scenario := range []func(){values, compareAndSet, transactions, watches, locks} {
+	for i, scenario := range []func(){testValues, testCompareAndSet, testTransactions, testWatches, testLocks} {
 		prefix = fmt.Sprintf("%s%d/", os.Args[3], i)
 		scenario()
 		_, err := kv.DeleteTree(prefix, nil)
 		must(err)
 		rest, _, err := kv.List(prefix, nil)
 		must(err)
-		same(len(rest), 0)
+		assertEqual(len(rest), 0)
 	}
 }

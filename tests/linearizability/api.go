@@ -18,37 +18,37 @@ type response struct {
 	header http.Header
 }
 
-func newHTTP() *http.Client {
+func newHTTPClient() *http.Client {
 	return &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: 20 * time.Second}}
 }
 
 func (n *node) url(path string) string { return fmt.Sprintf("http://127.0.0.1:%d%s", n.http, path) }
 
-func (g *group) request(c *http.Client, timeout time.Duration, n *node, method, path string, body []byte, header ...string) (response, error) {
+func (c *cluster) request(httpClient *http.Client, timeout time.Duration, n *node, method, path string, body []byte, header ...string) (response, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	r, _ := http.NewRequestWithContext(ctx, method, n.url(path), bytes.NewReader(body))
-	r.Header.Set("Authorization", "Bearer "+g.token)
+	r.Header.Set("Authorization", "Bearer "+c.token)
 	for i := 0; i+1 < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
 	}
-	a, err := c.Do(r)
+	resp, err := httpClient.Do(r)
 	if err != nil {
 		return response{}, err
 	}
-	defer a.Body.Close()
-	data, err := io.ReadAll(a.Body)
-	return response{a.StatusCode, data, a.Header}, err
+	defer resp.Body.Close()
+	data, err := io.ReadAll(resp.Body)
+	return response{resp.StatusCode, data, resp.Header}, err
 }
 
-func (g *group) login(c *http.Client) bool {
+func (c *cluster) login(httpClient *http.Client) bool {
 	body, _ := json.Marshal(map[string]string{"username": "admin", "password": password})
-	for _, n := range g.available() {
-		a, err := g.request(c, 5*time.Second, n, "POST", "/v1/login", body, "Content-Type", "application/json")
-		if err == nil && a.status == 200 {
-			var with struct{ Token string }
-			json.Unmarshal(a.body, &with)
-			g.token = with.Token
+	for _, n := range c.availableNodes() {
+		resp, err := c.request(httpClient, 5*time.Second, n, "POST", "/v1/login", body, "Content-Type", "application/json")
+		if err == nil && resp.status == 200 {
+			var parsed struct{ Token string }
+			json.Unmarshal(resp.body, &parsed)
+			c.token = parsed.Token
 			return true
 		}
 	}
@@ -83,13 +83,13 @@ func (s status) isVoter(id int) bool {
 	return false
 }
 
-func (g *group) status(c *http.Client, n *node, checksum bool) (s status, ok bool) {
+func (c *cluster) status(httpClient *http.Client, n *node, checksum bool) (s status, ok bool) {
 	path := "/v1/cluster"
 	if checksum {
 		path += "?checksum=true"
 	}
-	a, err := g.request(c, 2*time.Second, n, "GET", path, nil)
-	return s, err == nil && a.status == 200 && json.Unmarshal(a.body, &s) == nil
+	resp, err := c.request(httpClient, 2*time.Second, n, "GET", path, nil)
+	return s, err == nil && resp.status == 200 && json.Unmarshal(resp.body, &s) == nil
 }
 
 // A release of a config, as the server lists it in the end.
@@ -99,32 +99,32 @@ type release struct {
 	Sha256, Comment   string
 }
 
-// releases returns all releases of a config that a node has, once it has everything up to `since`.
-func (g *group) releases(c *http.Client, timeout time.Duration, n *node, key string, since int64) ([]release, error) {
-	var all []release
+// listReleases returns all releases of a config that a node has, once it has everything up to `minRevision`.
+func (c *cluster) listReleases(httpClient *http.Client, timeout time.Duration, n *node, address string, minRevision int64) ([]release, error) {
+	var releases []release
 	cursor := ""
 	for {
-		path := fmt.Sprintf("/v1/releases/%s?limit=1000&min_revision=%d%s", key, since, cursor)
-		a, err := g.request(c, timeout, n, "GET", path, nil)
+		path := fmt.Sprintf("/v1/releases/%s?limit=1000&min_revision=%d%s", address, minRevision, cursor)
+		resp, err := c.request(httpClient, timeout, n, "GET", path, nil)
 		if err != nil {
 			return nil, err
 		}
-		if a.status == 404 {
+		if resp.status == 404 {
 			return nil, nil
 		}
-		if a.status != 200 {
-			return nil, fmt.Errorf("%d %s", a.status, a.body)
+		if resp.status != 200 {
+			return nil, fmt.Errorf("%d %s", resp.status, resp.body)
 		}
 		var page struct {
 			Items []release
 			Next  string
 		}
-		if err := json.Unmarshal(a.body, &page); err != nil {
+		if err := json.Unmarshal(resp.body, &page); err != nil {
 			return nil, err
 		}
-		all = append(all, page.Items...)
+		releases = append(releases, page.Items...)
 		if page.Next == "" {
-			return all, nil
+			return releases, nil
 		}
 		cursor = "&cursor=" + page.Next
 	}

@@ -14,13 +14,13 @@ const prefix = "dev/linear/default/"
 
 // client reads and writes random configs, each request at a random node.
 type client struct {
-	number  int
-	random  *rand.Rand
-	http    *http.Client
-	group   *group
-	history *history
-	keys    []string
-	only    *node // asked, once; nil: random ones
+	id         int
+	random     *rand.Rand
+	http       *http.Client
+	cluster    *cluster
+	history    *history
+	addresses  []string
+	pinnedNode *node // asked, once; nil: random ones
 }
 
 func parseRevision(s string) int64 {
@@ -35,22 +35,22 @@ func (c *client) run(stop <-chan struct{}) {
 			return
 		default:
 		}
-		key := c.keys[c.random.Intn(len(c.keys))]
+		address := c.addresses[c.random.Intn(len(c.addresses))]
 		switch p := c.random.Intn(100); {
 		case p < 34:
-			c.operate("read", key)
+			c.runOperation("read", address)
 		case p < 54:
-			c.operate("publish", key)
+			c.runOperation("publish", address)
 		case p < 76:
-			c.operate("replace", key)
+			c.runOperation("replace", address)
 		case p < 82:
-			c.operate("create", key)
+			c.runOperation("create", address)
 		case p < 85:
-			c.operate("delete", key)
+			c.runOperation("delete", address)
 		case p < 88:
-			c.operate("delete-if", key)
+			c.runOperation("delete-if", address)
 		case p < 95:
-			c.readAtLeast(key)
+			c.readAtLeast(address)
 		default:
 			c.list()
 		}
@@ -58,28 +58,28 @@ func (c *client) run(stop <-chan struct{}) {
 	}
 }
 
-func (c *client) node() *node {
-	if c.only != nil {
-		return c.only
+func (c *client) pickNode() *node {
+	if c.pinnedNode != nil {
+		return c.pinnedNode
 	}
-	all := c.group.available()
-	if len(all) == 0 {
+	nodes := c.cluster.availableNodes()
+	if len(nodes) == 0 {
 		time.Sleep(20 * time.Millisecond)
 		return nil
 	}
-	return all[c.random.Intn(len(all))]
+	return nodes[c.random.Intn(len(nodes))]
 }
 
-func (c *client) operate(kind, key string) {
-	o := &operation{ID: int(c.history.ids.Add(1)), Client: c.number, Kind: kind, Key: key, Outcome: "unknown"}
-	method, path := "PUT", "/v1/configs/"+key+fmt.Sprintf("?comment=op-%d", o.ID)
-	header := []string{"Idempotency-Key", fmt.Sprintf("linear-%d-%d", c.history.began.UnixNano(), o.ID)}
+func (c *client) runOperation(kind, address string) {
+	o := &operation{ID: int(c.history.ids.Add(1)), Client: c.id, Kind: kind, Address: address, Outcome: "unknown"}
+	method, path := "PUT", "/v1/configs/"+address+fmt.Sprintf("?comment=op-%d", o.ID)
+	header := []string{"Idempotency-Key", fmt.Sprintf("linear-%d-%d", c.history.startedAt.UnixNano(), o.ID)}
 	var body []byte
 	switch kind {
 	case "read":
-		method, path = "GET", "/v1/configs/"+key+"?consistency=strong"
+		method, path = "GET", "/v1/configs/"+address+"?consistency=strong"
 	case "replace", "delete-if":
-		o.Expect = c.history.known(key)
+		o.Expect = c.history.latestRevision(address)
 		if o.Expect == 0 {
 			o.Expect = 1
 		}
@@ -87,13 +87,13 @@ func (c *client) operate(kind, key string) {
 	case "create":
 		header = append(header, "If-None-Match", "*")
 	}
-	if o.deletes() {
+	if o.isDelete() {
 		method = "DELETE"
-	} else if o.writes() {
+	} else if o.isWrite() {
 		body = []byte(fmt.Sprintf("op-%d", o.ID))
 	}
 	attempts := 1
-	if o.writes() && c.only == nil && c.random.Intn(100) < 75 {
+	if o.isWrite() && c.pinnedNode == nil && c.random.Intn(100) < 75 {
 		attempts = 6 // the same request at other nodes: it must not be done twice
 	}
 	if attempts == 1 && c.random.Intn(2) == 0 {
@@ -101,16 +101,16 @@ func (c *client) operate(kind, key string) {
 	}
 	o.Start = c.history.now()
 	for i := 0; i < attempts && o.Outcome == "unknown"; i++ {
-		n := c.node()
+		n := c.pickNode()
 		if n == nil {
 			continue
 		}
 		o.Nodes = append(o.Nodes, n.id)
 		c.history.requests.Add(1)
 		timeout := time.Duration(300+c.random.Intn(2200)) * time.Millisecond
-		a, err := c.group.request(c.http, timeout, n, method, path, body, header...)
+		resp, err := c.cluster.request(c.http, timeout, n, method, path, body, header...)
 		if err == nil {
-			c.setOutcome(o, a)
+			c.setOutcome(o, resp)
 		}
 		if o.Outcome == "unknown" && i+1 < attempts {
 			time.Sleep(time.Duration(c.random.Intn(100)) * time.Millisecond)
@@ -118,89 +118,89 @@ func (c *client) operate(kind, key string) {
 	}
 	o.End = c.history.now()
 	if o.Outcome != "unknown" && o.Revision > 0 {
-		c.history.setKnown(key, o.Revision)
+		c.history.observeRevision(address, o.Revision)
 	}
 	if len(o.Nodes) > 0 {
 		c.history.addOperation(o)
 	}
 }
 
-func (c *client) setOutcome(o *operation, a response) {
-	var with struct {
+func (c *client) setOutcome(o *operation, resp response) {
+	var parsed struct {
 		Revision int64
 		Error    struct {
 			Message string
 			Details struct{ Revision *int64 }
 		}
 	}
-	if !(o.Kind == "read" && a.status == 200) {
-		json.Unmarshal(a.body, &with)
+	if !(o.Kind == "read" && resp.status == 200) {
+		json.Unmarshal(resp.body, &parsed)
 	}
 	switch {
-	case o.Kind == "read" && a.status == 200:
-		o.Outcome, o.Exists, o.Revision, o.Value = "ok", true, parseRevision(a.header.Get("X-Config-Revision")), string(a.body)
-	case o.Kind == "read" && a.status == 404:
-		o.Outcome, o.Revision = "ok", parseRevision(a.header.Get("X-Config-Revision"))
-	case o.writes() && (a.status == 200 || a.status == 201):
-		o.Outcome, o.Revision = "ok", with.Revision
-	case o.writes() && a.status == 412 && with.Error.Details.Revision != nil:
-		o.Outcome, o.Revision = "refused", *with.Error.Details.Revision
+	case o.Kind == "read" && resp.status == 200:
+		o.Outcome, o.Exists, o.Revision, o.Value = "ok", true, parseRevision(resp.header.Get("X-Config-Revision")), string(resp.body)
+	case o.Kind == "read" && resp.status == 404:
+		o.Outcome, o.Revision = "ok", parseRevision(resp.header.Get("X-Config-Revision"))
+	case o.isWrite() && (resp.status == 200 || resp.status == 201):
+		o.Outcome, o.Revision = "ok", parsed.Revision
+	case o.isWrite() && resp.status == 412 && parsed.Error.Details.Revision != nil:
+		o.Outcome, o.Revision = "refused", *parsed.Error.Details.Revision
 		o.Exists = o.Revision != 0
-	case o.deletes() && a.status == 404:
+	case o.isDelete() && resp.status == 404:
 		o.Outcome = "refused"
-	case a.status == 503 || a.status == 504: // not known whether it was done
+	case resp.status == 503 || resp.status == 504: // not known whether it was done
 	default:
-		c.history.addUnexpected(fmt.Sprintf("%s: %d %.120s", o.Kind, a.status, with.Error.Message))
+		c.history.addUnexpected(fmt.Sprintf("%s: %d %.120s", o.Kind, resp.status, parsed.Error.Message))
 	}
 }
 
 // readAtLeast reads with ?min_revision=: a client never goes back in time, whichever node it asks.
-func (c *client) readAtLeast(key string) {
-	n := c.node()
+func (c *client) readAtLeast(address string) {
+	n := c.pickNode()
 	if n == nil {
 		return
 	}
-	least, start := c.history.highest.Load(), c.history.now()
-	a, err := c.group.request(c.http, 3*time.Second, n, "GET", fmt.Sprintf("/v1/configs/%s?min_revision=%d", key, least), nil)
-	if err != nil || (a.status != 200 && a.status != 404) {
+	minRevision, start := c.history.maxRevision.Load(), c.history.now()
+	resp, err := c.cluster.request(c.http, 3*time.Second, n, "GET", fmt.Sprintf("/v1/configs/%s?min_revision=%d", address, minRevision), nil)
+	if err != nil || (resp.status != 200 && resp.status != 404) {
 		return
 	}
-	revision := parseRevision(a.header.Get("X-Config-Revision"))
-	c.history.addClaim(claim{What: "read with min_revision", Node: n.id, Key: key, UpTo: least, Revision: revision, Start: start})
-	if a.status == 200 {
-		c.history.addObservation(observation{key: key, revision: revision, value: string(a.body), by: "read with min_revision"})
+	revision := parseRevision(resp.header.Get("X-Config-Revision"))
+	c.history.addClaim(claim{Source: "read with min_revision", Node: n.id, Address: address, UpTo: minRevision, Revision: revision, Start: start})
+	if resp.status == 200 {
+		c.history.addObservation(observation{address: address, revision: revision, value: string(resp.body), source: "read with min_revision"})
 	}
 }
 
-const listWithout = "strong list without the config"
+const sourceListMissingConfig = "strong list without the config"
 
-// list checks that a strong list is one state: no config in it is older than the newest revision that it has.
+// list checks that a strong list is one state: no config in it is older than the latest revision that it has.
 func (c *client) list() {
-	n := c.node()
+	n := c.pickNode()
 	if n == nil {
 		return
 	}
-	least, start := c.history.highest.Load(), c.history.now()
-	a, err := c.group.request(c.http, 2*time.Second, n, "GET", "/v1/configs?environment=dev&application=linear&consistency=strong&limit=1000", nil)
-	if err != nil || a.status != 200 {
+	minRevision, start := c.history.maxRevision.Load(), c.history.now()
+	resp, err := c.cluster.request(c.http, 2*time.Second, n, "GET", "/v1/configs?environment=dev&application=linear&consistency=strong&limit=1000", nil)
+	if err != nil || resp.status != 200 {
 		return
 	}
-	var with struct{ Items []change }
-	json.Unmarshal(a.body, &with)
+	var parsed struct{ Items []change }
+	json.Unmarshal(resp.body, &parsed)
 	found := map[string]int64{}
-	for _, item := range with.Items {
+	for _, item := range parsed.Items {
 		found[item.Address] = item.Revision
-		if item.Revision > least {
-			least = item.Revision
+		if item.Revision > minRevision {
+			minRevision = item.Revision
 		}
-		c.history.addObservation(observation{key: item.Address, revision: item.Revision, value: "sha256:" + item.Sha256, by: "strong list"})
+		c.history.addObservation(observation{address: item.Address, revision: item.Revision, value: "sha256:" + item.Sha256, source: "strong list"})
 	}
-	for _, key := range c.keys {
-		what := "strong list"
-		if found[key] == 0 {
-			what = listWithout
+	for _, address := range c.addresses {
+		source := "strong list"
+		if found[address] == 0 {
+			source = sourceListMissingConfig
 		}
-		c.history.addClaim(claim{What: what, Node: n.id, Key: key, UpTo: least, Revision: found[key], Start: start})
+		c.history.addClaim(claim{Source: source, Node: n.id, Address: address, UpTo: minRevision, Revision: found[address], Start: start})
 	}
 }
 

@@ -14,8 +14,8 @@ import (
 
 // disk controls the disk faults of a node's process through the memory that disk_faults.cc maps (struct Control).
 type disk struct {
-	preload, control, folder string
-	memory                   []byte
+	preload, control, dir string
+	memory                []byte
 }
 
 const (
@@ -31,8 +31,8 @@ const (
 	writesFail          = 2 // with ENOSPC
 )
 
-func newDisk(preload, folder string) (*disk, error) {
-	d := &disk{preload: preload, control: folder + ".disk-faults", folder: folder}
+func newDisk(preload, dir string) (*disk, error) {
+	d := &disk{preload: preload, control: dir + ".disk-faults", dir: dir}
 	file, err := os.OpenFile(d.control, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
@@ -45,22 +45,22 @@ func newDisk(preload, folder string) (*disk, error) {
 	return d, err
 }
 
-func (d *disk) field(which int) *int32 { return (*int32)(unsafe.Pointer(&d.memory[4*which])) }
+func (d *disk) field(index int) *int32 { return (*int32)(unsafe.Pointer(&d.memory[4*index])) }
 
-func (d *disk) get(which int) int32 { return atomic.LoadInt32(d.field(which)) }
+func (d *disk) get(index int) int32 { return atomic.LoadInt32(d.field(index)) }
 
-func (d *disk) set(which int, value int32) { atomic.StoreInt32(d.field(which), value) }
+func (d *disk) set(index int, value int32) { atomic.StoreInt32(d.field(index), value) }
 
 // environment is for a new process, which begins without faults.
 func (d *disk) environment() []string {
-	for which := blockSyncs; which <= syncsBlocked; which++ {
-		d.set(which, 0)
+	for index := blockSyncs; index <= syncsBlocked; index++ {
+		d.set(index, 0)
 	}
-	return []string{"LD_PRELOAD=" + d.preload, "DISK_FAULTS_CONTROL=" + d.control, "DISK_FAULTS_DATA=" + d.folder,
-		"DISK_FAULTS_LOG=" + filepath.Join(d.folder, "raft")}
+	return []string{"LD_PRELOAD=" + d.preload, "DISK_FAULTS_CONTROL=" + d.control, "DISK_FAULTS_DATA=" + d.dir,
+		"DISK_FAULTS_LOG=" + filepath.Join(d.dir, "raft")}
 }
 
-func (d *disk) saved() string { return d.folder + ".synced" }
+func (d *disk) backupDir() string { return d.dir + ".synced" }
 
 // stopPersisting makes the disk forget everything that is written from now on: no sync ends any more, and `restore` brings
 // back the files of now. What was reported as synced before is in them.
@@ -74,21 +74,21 @@ func (d *disk) stopPersisting(pid int) error {
 	if !waitFor(30*time.Second, func() bool { return isStopped(pid) }) {
 		return fmt.Errorf("process %d does not stop", pid)
 	}
-	os.RemoveAll(d.saved())
-	return copyFolder(d.folder, d.saved())
+	os.RemoveAll(d.backupDir())
+	return copyDir(d.dir, d.backupDir())
 }
 
 // restore is called when the process has ended.
 func (d *disk) restore() error {
-	if err := os.RemoveAll(d.folder); err != nil {
+	if err := os.RemoveAll(d.dir); err != nil {
 		return err
 	}
-	return os.Rename(d.saved(), d.folder)
+	return os.Rename(d.backupDir(), d.dir)
 }
 
-func waitFor(limit time.Duration, condition func() bool) bool {
-	for end := time.Now().Add(limit); !condition(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
+func waitFor(timeout time.Duration, condition func() bool) bool {
+	for deadline := time.Now().Add(timeout); !condition(); time.Sleep(time.Millisecond) {
+		if time.Now().After(deadline) {
 			return false
 		}
 	}
@@ -106,7 +106,7 @@ func isStopped(pid int) bool {
 	return true
 }
 
-func copyFolder(from, to string) error {
+func copyDir(from, to string) error {
 	return filepath.Walk(from, func(path string, info os.FileInfo, err error) error {
 		if err != nil {
 			return err

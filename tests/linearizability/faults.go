@@ -10,21 +10,21 @@ import (
 	"time"
 )
 
-// faults injects up to `atOnce` faults at the same time. What it does follows from the seed, as far as timing allows.
-type faults struct {
-	group   *group
-	random  *rand.Rand
-	http    *http.Client
-	mutex   sync.Mutex
-	counts  map[string]int
-	changes bool // the members, or the only copy of what one has, are being changed: one at a time
-	wantAll bool // a fault waits for all nodes: other faults get none; guarded by group.mutex
-	atOnce  int
-	running sync.WaitGroup
-	demoted sync.Map        // ids of nodes whose vote was to be removed: a request that got no answer may do it later
-	burst   func(*node)     // sends several writes to one node at the same time
-	end     <-chan struct{} // no new faults, and running ones end early
-	abandon chan struct{}   // nothing is waited for any more
+// faultInjector injects up to `concurrency` faults at the same time. What it does follows from the seed, as far as timing allows.
+type faultInjector struct {
+	cluster         *cluster
+	random          *rand.Rand
+	http            *http.Client
+	mutex           sync.Mutex
+	counts          map[string]int
+	changingMembers bool // the members, or the only copy of what one has, are being changed: one at a time
+	reservingAll    bool // a fault waits for all nodes: other faults get none; guarded by cluster.mutex
+	concurrency     int
+	running         sync.WaitGroup
+	demoted         sync.Map        // ids of nodes whose vote was to be removed: a request that got no answer may do it later
+	burst           func(*node)     // sends several writes to one node at the same time
+	end             <-chan struct{} // no new faults, and running ones end early
+	abort           chan struct{}   // nothing is waited for any more
 }
 
 type fault struct {
@@ -33,19 +33,19 @@ type fault struct {
 	inject func()
 }
 
-func (f *faults) all() []fault {
+func (f *faultInjector) enabledFaults() []fault {
 	kinds := []fault{
-		{"folder lost", 9, f.loseFolder},
+		{"folder lost", 9, f.loseDataDir},
 		{"kill", 18, f.kill}, {"kill all", 8, f.killAll}, {"restart", 6, f.restart}, {"pause", 14, f.pause},
-		{"cut", 28, f.cut}, {"delay", 9, f.delay}, {"transfer", 9, f.transfer},
-		{"replace", 9, f.replace}, {"lag", 8, f.lag}, {"demote", 3, f.demote},
+		{"cut", 28, f.partition}, {"delay", 9, f.delay}, {"transfer", 9, f.transferLeadership},
+		{"replace", 9, f.replaceMember}, {"lag", 8, f.lag}, {"demote", 3, f.demote},
 	}
-	if f.group.options.preload != "" {
+	if f.cluster.options.preload != "" {
 		kinds = append(kinds, fault{"power failure", 18, f.powerFailure}, fault{"full disk", 8, f.fillDisk})
 	}
 	var chosen []fault
 	for _, k := range kinds {
-		if strings.Contains(k.name, f.group.options.only) {
+		if strings.Contains(k.name, f.cluster.options.only) {
 			chosen = append(chosen, k)
 		}
 	}
@@ -53,9 +53,9 @@ func (f *faults) all() []fault {
 }
 
 // schedule returns the order of faults: first the ones that need a whole round's time, then all of them by weight.
-func (f *faults) schedule() []fault {
+func (f *faultInjector) schedule() []fault {
 	var first, rest []fault
-	for _, k := range f.all() {
+	for _, k := range f.enabledFaults() {
 		if k.name == "folder lost" || k.name == "power failure" || k.name == "full disk" {
 			first = append(first, k)
 		}
@@ -68,15 +68,15 @@ func (f *faults) schedule() []fault {
 	return append(first, rest...)
 }
 
-func (f *faults) run() {
-	slots := make(chan struct{}, f.atOnce)
+func (f *faultInjector) run() {
+	slots := make(chan struct{}, f.concurrency)
 	order := f.schedule()
 	for i := 0; len(order) > 0; i++ {
 		select {
 		case <-f.end:
 			f.running.Wait()
 			return
-		case <-time.After(f.between(100, 1000)):
+		case <-time.After(f.randomDuration(100, 1000)):
 		}
 		select {
 		case <-f.end:
@@ -93,36 +93,36 @@ func (f *faults) run() {
 	}
 }
 
-func (f *faults) between(least, most int) time.Duration {
-	return time.Duration(least+f.pick(most-least)) * time.Millisecond
+func (f *faultInjector) randomDuration(minMs, maxMs int) time.Duration {
+	return time.Duration(minMs+f.randomInt(maxMs-minMs)) * time.Millisecond
 }
 
-func (f *faults) pick(n int) int {
+func (f *faultInjector) randomInt(n int) int {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	return f.random.Intn(n)
 }
 
-func (f *faults) count(what string) {
+func (f *faultInjector) count(name string) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	f.counts[what]++
+	f.counts[name]++
 }
 
 // wait returns after a fault's duration, or when the round ends.
-func (f *faults) wait(d time.Duration) {
+func (f *faultInjector) wait(d time.Duration) {
 	select {
 	case <-f.end:
 	case <-time.After(d):
 	}
 }
 
-// until waits for a condition that holds sooner or later, however slow the machine is. It returns false when the round
+// waitUntil waits for a condition that holds sooner or later, however slow the machine is. It returns false when the round
 // is given up.
-func (f *faults) until(condition func() bool) bool {
+func (f *faultInjector) waitUntil(condition func() bool) bool {
 	for !condition() {
 		select {
-		case <-f.abandon:
+		case <-f.abort:
 			return false
 		case <-time.After(100 * time.Millisecond):
 		}
@@ -130,18 +130,20 @@ func (f *faults) until(condition func() bool) bool {
 	return true
 }
 
-// reserve returns up to `most` nodes that no other fault works on; if one of them leads it comes first every other time.
+// reserve returns up to `maxCount` nodes that no other fault works on; if one of them leads it comes first every other time.
 // The caller releases them.
-func (f *faults) reserve(most int) []*node { return f.reserveFirst(f.leaderEveryOtherTime(), most) }
+func (f *faultInjector) reserve(maxCount int) []*node {
+	return f.reservePreferring(f.maybeLeaderID(), maxCount)
+}
 
-// reserveFirst does the same, and prefers the node with the number `first`.
-func (f *faults) reserveFirst(first, most int) []*node {
-	g := f.group
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
+// reservePreferring does the same, and prefers the node with the number `first`.
+func (f *faultInjector) reservePreferring(first, maxCount int) []*node {
+	c := f.cluster
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
 	var free []*node
-	for _, n := range g.nodes {
-		if n.available && !n.reserved && !f.wantAll {
+	for _, n := range c.nodes {
+		if n.available && !n.reserved && !f.reservingAll {
 			free = append(free, n)
 		}
 	}
@@ -153,8 +155,8 @@ func (f *faults) reserveFirst(first, most int) []*node {
 			free[0], free[i] = free[i], free[0]
 		}
 	}
-	if len(free) > most {
-		free = free[:most]
+	if len(free) > maxCount {
+		free = free[:maxCount]
 	}
 	for _, n := range free {
 		n.reserved = true
@@ -164,98 +166,98 @@ func (f *faults) reserveFirst(first, most int) []*node {
 
 // reserveAll waits until no other fault works on any node, and returns all of them in random order; none when the round
 // ends, or when another fault waits already.
-func (f *faults) reserveAll() (all []*node) {
-	g := f.group
-	g.mutex.Lock()
-	defer g.mutex.Unlock()
-	if f.wantAll {
+func (f *faultInjector) reserveAll() (nodes []*node) {
+	c := f.cluster
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if f.reservingAll {
 		return nil
 	}
-	f.wantAll = true
-	defer func() { f.wantAll = false }()
+	f.reservingAll = true
+	defer func() { f.reservingAll = false }()
 	for {
-		all = nil
+		nodes = nil
 		free := true
-		for _, n := range g.nodes {
+		for _, n := range c.nodes {
 			free = free && !n.reserved
 			if n.available {
-				all = append(all, n)
+				nodes = append(nodes, n)
 			}
 		}
 		if free {
 			break
 		}
-		g.mutex.Unlock()
+		c.mutex.Unlock()
 		f.wait(20 * time.Millisecond)
-		g.mutex.Lock()
+		c.mutex.Lock()
 		select {
 		case <-f.end:
 			return nil
 		default:
 		}
 	}
-	for _, n := range all {
+	for _, n := range nodes {
 		n.reserved = true
 	}
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	f.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	return all
+	f.random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	return nodes
 }
 
-func (f *faults) release(all ...*node) {
-	f.group.mutex.Lock()
-	defer f.group.mutex.Unlock()
-	for _, n := range all {
+func (f *faultInjector) release(nodes ...*node) {
+	f.cluster.mutex.Lock()
+	defer f.cluster.mutex.Unlock()
+	for _, n := range nodes {
 		n.reserved = false
 	}
 }
 
-// leaderEveryOtherTime returns the number of the node that leads, or 0.
-func (f *faults) leaderEveryOtherTime() int {
-	nodes := f.group.available()
-	if f.pick(2) == 0 || len(nodes) == 0 {
+// maybeLeaderID returns the number of the node that leads, or 0.
+func (f *faultInjector) maybeLeaderID() int {
+	nodes := f.cluster.availableNodes()
+	if f.randomInt(2) == 0 || len(nodes) == 0 {
 		return 0
 	}
-	s, _ := f.group.status(f.http, nodes[f.pick(len(nodes))], false)
+	s, _ := f.cluster.status(f.http, nodes[f.randomInt(len(nodes))], false)
 	return s.Leader
 }
 
-// oneAndOthers returns a node and all others, for faults of the network.
-func (f *faults) oneAndOthers() (int, []int) {
-	all := f.group.available()
-	if len(all) < 2 {
+// pickTarget returns a node and all others, for faults of the network.
+func (f *faultInjector) pickTarget() (int, []int) {
+	nodes := f.cluster.availableNodes()
+	if len(nodes) < 2 {
 		return 0, nil
 	}
-	one, leader := all[f.pick(len(all))], f.leaderEveryOtherTime()
-	for _, n := range all {
+	target, leader := nodes[f.randomInt(len(nodes))], f.maybeLeaderID()
+	for _, n := range nodes {
 		if n.id == leader {
-			one = n
+			target = n
 		}
 	}
 	var others []int
-	for _, n := range all {
-		if n != one {
+	for _, n := range nodes {
+		if n != target {
 			others = append(others, n.id)
 		}
 	}
-	return one.id, others
+	return target.id, others
 }
 
-// ask sends a request to random nodes until one answers with one of the expected codes.
-func (f *faults) ask(method, path, body string, attempts int, expected ...int) bool {
+// requestAnyNode sends a request to random nodes until one answers with one of the expected codes.
+func (f *faultInjector) requestAnyNode(method, path, body string, attempts int, expected ...int) bool {
 	for i := 0; i < attempts; i++ {
-		if all := f.group.available(); len(all) > 0 {
-			n := all[f.pick(len(all))]
-			a, err := f.group.request(f.http, 4*time.Second, n, method, path, []byte(body), "Content-Type", "application/json")
+		if nodes := f.cluster.availableNodes(); len(nodes) > 0 {
+			n := nodes[f.randomInt(len(nodes))]
+			resp, err := f.cluster.request(f.http, 4*time.Second, n, method, path, []byte(body), "Content-Type", "application/json")
 			if err == nil {
 				for _, code := range expected {
-					if a.status == code {
+					if resp.status == code {
 						return true
 					}
 				}
-				if a.status < 500 {
-					f.group.log("  %s %s %s at node %d: %d %s", method, path, body, n.id, a.status, a.body)
+				if resp.status < 500 {
+					f.cluster.log("  %s %s %s at node %d: %d %s", method, path, body, n.id, resp.status, resp.body)
 				}
 			}
 		}
@@ -265,38 +267,38 @@ func (f *faults) ask(method, path, body string, attempts int, expected ...int) b
 }
 
 // awaitHealthy ends all faults of the network and disks, and waits until all nodes run, vote and accept writes.
-func (f *faults) awaitHealthy(limit time.Duration) error {
-	f.group.network.clear()
-	why := ""
-	for end := time.Now().Add(limit); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if why = f.unhealthy(); why == "" {
+func (f *faultInjector) awaitHealthy(timeout time.Duration) error {
+	f.cluster.network.clear()
+	reason := ""
+	for deadline := time.Now().Add(timeout); time.Now().Before(deadline); time.Sleep(100 * time.Millisecond) {
+		if reason = f.unhealthyReason(); reason == "" {
 			return nil
 		}
-		if strings.Contains(why, "has ended") {
+		if strings.Contains(reason, "has ended") {
 			break
 		}
 	}
-	return fmt.Errorf("the group did not recover within %v after the last fault: %s", limit, why)
+	return fmt.Errorf("the group did not recover within %v after the last fault: %s", timeout, reason)
 }
 
-func (f *faults) unhealthy() string {
-	all := f.group.available()
-	for _, n := range all {
-		if !n.runs() {
+func (f *faultInjector) unhealthyReason() string {
+	nodes := f.cluster.availableNodes()
+	for _, n := range nodes {
+		if !n.isRunning() {
 			return fmt.Sprintf("the process of node %d has ended (%v)", n.id, n.process.ProcessState)
 		}
-		a, err := f.group.request(f.http, 5*time.Second, n, "GET", "/readyz?for=writes", nil)
-		if err != nil || a.status != 200 {
-			return fmt.Sprintf("node %d is not ready for writes: %v %s", n.id, err, a.body)
+		resp, err := f.cluster.request(f.http, 5*time.Second, n, "GET", "/readyz?for=writes", nil)
+		if err != nil || resp.status != 200 {
+			return fmt.Sprintf("node %d is not ready for writes: %v %s", n.id, err, resp.body)
 		}
-		s, ok := f.group.status(f.http, n, false)
-		if !ok || s.Leader == 0 || len(s.Members) != len(all) {
+		s, ok := f.cluster.status(f.http, n, false)
+		if !ok || s.Leader == 0 || len(s.Members) != len(nodes) {
 			text, _ := json.Marshal(s)
-			return fmt.Sprintf("node %d should see a leader and %d members; its status is %s", n.id, len(all), text)
+			return fmt.Sprintf("node %d should see a leader and %d members; its status is %s", n.id, len(nodes), text)
 		}
 		for _, m := range s.Members {
 			if _, demoted := f.demoted.Load(m.Node); demoted && m.Membership == "observer" {
-				f.group.log("node %d is an observer by a request that was done late, and gets its vote back", m.Node)
+				f.cluster.log("node %d is an observer by a request that was done late, and gets its vote back", m.Node)
 				f.promote(m.Node)
 			}
 			if m.Membership != "voter" {

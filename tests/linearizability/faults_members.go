@@ -5,82 +5,82 @@ import (
 	"os"
 )
 
-// beginChange is false while another fault changes the members: the group must recover from one before the next.
-func (f *faults) beginChange() bool {
+// tryBeginMemberChange is false while another fault changes the members: the cluster must recover from one before the next.
+func (f *faultInjector) tryBeginMemberChange() bool {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	if f.changes {
+	if f.changingMembers {
 		return false
 	}
-	f.changes = true
+	f.changingMembers = true
 	return true
 }
 
-func (f *faults) endChange() {
+func (f *faultInjector) endMemberChange() {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	f.changes = false
+	f.changingMembers = false
 }
 
-func (f *faults) transfer() {
-	one, others := f.oneAndOthers()
+func (f *faultInjector) transferLeadership() {
+	target, others := f.pickTarget()
 	if others == nil {
 		return
 	}
-	f.group.log("transfer leadership to node %d", one)
-	if f.ask("POST", "/v1/cluster/transfer", fmt.Sprintf(`{"to":%d}`, one), 1, 200) {
+	f.cluster.log("transfer leadership to node %d", target)
+	if f.requestAnyNode("POST", "/v1/cluster/transfer", fmt.Sprintf(`{"to":%d}`, target), 1, 200) {
 		f.count("leadership transfer")
 	} else {
 		f.count("leadership transfer, not confirmed")
 	}
 }
 
-func (f *faults) removeMember(n *node) {
-	f.until(func() bool { return f.ask("DELETE", memberPath(n.id), "", 1, 200, 404) })
-	f.group.log("node %d is removed from the group", n.id)
+func (f *faultInjector) removeMember(n *node) {
+	f.waitUntil(func() bool { return f.requestAnyNode("DELETE", memberPath(n.id), "", 1, 200, 404) })
+	f.cluster.log("node %d is removed from the group", n.id)
 }
 
 // addMember starts a node with a new number and waits until it votes.
-func (f *faults) addMember() {
-	n := f.group.add(startJoining)
-	f.group.mutex.Lock()
+func (f *faultInjector) addMember() {
+	n := f.cluster.add(startJoining)
+	f.cluster.mutex.Lock()
 	n.reserved = true
-	f.group.mutex.Unlock()
-	f.group.log("add node %d", n.id)
-	if !f.until(func() bool {
-		return f.ask("POST", "/v1/cluster/members", fmt.Sprintf(`{"node":%d,"address":"%s"}`, n.id, n.address), 1, 200, 409)
+	f.cluster.mutex.Unlock()
+	f.cluster.log("add node %d", n.id)
+	if !f.waitUntil(func() bool {
+		return f.requestAnyNode("POST", "/v1/cluster/members", fmt.Sprintf(`{"node":%d,"address":"%s"}`, n.id, n.address), 1, 200, 409)
 	}) {
 		return
 	}
-	f.group.start(n)
+	f.cluster.start(n)
 	f.release(n)
-	if f.until(func() bool { return f.votes(n.id) }) {
-		f.group.log("node %d votes", n.id)
+	if f.waitUntil(func() bool { return f.isVoter(n.id) }) {
+		f.cluster.log("node %d votes", n.id)
 	}
 }
 
-func (f *faults) votes(id int) bool {
-	for _, n := range f.group.available() {
-		if s, ok := f.group.status(f.http, n, false); ok && s.Leader != 0 && s.isVoter(id) {
+func (f *faultInjector) isVoter(id int) bool {
+	for _, n := range f.cluster.availableNodes() {
+		if s, ok := f.cluster.status(f.http, n, false); ok && s.Leader != 0 && s.isVoter(id) {
 			return true
 		}
 	}
 	return false
 }
 
-// replace exchanges a node for a new one with another number.
-func (f *faults) replace() {
-	if !f.beginChange() {
+// replaceMember exchanges a node for a new one with another number.
+func (f *faultInjector) replaceMember() {
+	if !f.tryBeginMemberChange() {
 		return
 	}
-	defer f.endChange()
-	if f.pick(2) == 0 {
+	defer f.endMemberChange()
+	if f.randomInt(2) == 0 {
 		f.count("node added, another removed")
 		f.addMember()
 		for _, n := range f.reserve(1) {
 			f.removeMember(n)
-			f.wait(f.between(0, 4000)) // it does not know, and continues to serve
-			f.group.setUnavailable(n)
+			f.wait(f.randomDuration(0, 4000)) // it does not know, and continues to serve
+			f.cluster.setUnavailable(n)
 			n.kill()
 			n.proxy.Close()
 		}
@@ -88,37 +88,37 @@ func (f *faults) replace() {
 	}
 	for _, n := range f.reserve(1) {
 		f.count("folder lost, node replaced under a new number")
-		f.group.log("node %d loses its folder and does not come back", n.id)
-		f.group.setUnavailable(n)
+		f.cluster.log("node %d loses its folder and does not come back", n.id)
+		f.cluster.setUnavailable(n)
 		n.kill()
-		os.RemoveAll(n.folder)
+		os.RemoveAll(n.dir)
 		f.removeMember(n)
 		n.proxy.Close()
 		f.addMember()
 	}
 }
 
-func (f *faults) demote() {
-	if !f.beginChange() {
+func (f *faultInjector) demote() {
+	if !f.tryBeginMemberChange() {
 		return
 	}
-	defer f.endChange()
-	one, others := f.oneAndOthers()
+	defer f.endMemberChange()
+	target, others := f.pickTarget()
 	if len(others) < 2 {
 		return
 	}
 	f.count("vote removed and given back")
-	f.group.log("node %d becomes an observer", one)
-	f.demoted.Store(one, true)
-	f.ask("PUT", memberPath(one), `{"membership":"observer"}`, 5, 200, 404)
-	f.wait(f.between(0, 2000))
-	f.until(func() bool { return f.promote(one) })
-	f.until(func() bool { return f.votes(one) })
-	f.group.log("node %d votes again", one)
+	f.cluster.log("node %d becomes an observer", target)
+	f.demoted.Store(target, true)
+	f.requestAnyNode("PUT", memberPath(target), `{"membership":"observer"}`, 5, 200, 404)
+	f.wait(f.randomDuration(0, 2000))
+	f.waitUntil(func() bool { return f.promote(target) })
+	f.waitUntil(func() bool { return f.isVoter(target) })
+	f.cluster.log("node %d votes again", target)
 }
 
-func (f *faults) promote(id int) bool {
-	return f.ask("PUT", memberPath(id), `{"membership":"voter"}`, 1, 200, 404, 409)
+func (f *faultInjector) promote(id int) bool {
+	return f.requestAnyNode("PUT", memberPath(id), `{"membership":"voter"}`, 1, 200, 404, 409)
 }
 
 func memberPath(id int) string { return fmt.Sprintf("/v1/cluster/members/%d", id) }

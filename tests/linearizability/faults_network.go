@@ -1,16 +1,16 @@
 package main
 
-func (f *faults) cut() {
-	one, others := f.oneAndOthers()
+func (f *faultInjector) partition() {
+	target, others := f.pickTarget()
 	if others == nil {
 		return
 	}
-	how, name := rule{hold: true}, "packets lost"
-	if f.pick(3) == 0 {
-		how, name = rule{reset: true}, "connections reset"
+	linkRule, name := rule{hold: true}, "packets lost"
+	if f.randomInt(3) == 0 {
+		linkRule, name = rule{reset: true}, "connections reset"
 	}
 	sends, receives := true, false
-	switch f.pick(4) {
+	switch f.randomInt(4) {
 	case 0:
 		others = others[:1]
 		name = "to one node, " + name
@@ -24,41 +24,41 @@ func (f *faults) cut() {
 		name = "both directions, " + name
 	}
 	f.count("network: " + name)
-	f.group.log("cut node %d off, %s (others: %v)", one, name, others)
+	f.cluster.log("cut node %d off, %s (others: %v)", target, name, others)
 	for _, other := range others {
 		if sends {
-			f.group.network.set(one, other, how)
+			f.cluster.network.set(target, other, linkRule)
 		}
 		if receives {
-			f.group.network.set(other, one, how)
+			f.cluster.network.set(other, target, linkRule)
 		}
 	}
-	f.wait(f.between(300, 6000))
-	f.reconnect(one, others)
+	f.wait(f.randomDuration(300, 6000))
+	f.reconnect(target, others)
 }
 
-func (f *faults) delay() {
-	one, others := f.oneAndOthers()
+func (f *faultInjector) delay() {
+	target, others := f.pickTarget()
 	if others == nil {
 		return
 	}
 	f.count("network: delay")
-	delay := f.between(10, 400)
-	f.group.log("delay node %d by %v (others: %v)", one, delay, others)
+	delay := f.randomDuration(10, 400)
+	f.cluster.log("delay node %d by %v (others: %v)", target, delay, others)
 	for _, other := range others {
-		f.group.network.set(one, other, rule{delay: delay})
-		if f.pick(2) == 0 {
-			f.group.network.set(other, one, rule{delay: delay / 3})
+		f.cluster.network.set(target, other, rule{delay: delay})
+		if f.randomInt(2) == 0 {
+			f.cluster.network.set(other, target, rule{delay: delay / 3})
 		}
 	}
-	f.wait(f.between(500, 6000))
-	f.reconnect(one, others)
+	f.wait(f.randomDuration(500, 6000))
+	f.reconnect(target, others)
 }
 
-func (f *faults) reconnect(one int, others []int) {
+func (f *faultInjector) reconnect(target int, others []int) {
 	for _, other := range others {
-		f.group.network.set(one, other, rule{})
-		f.group.network.set(other, one, rule{})
+		f.cluster.network.set(target, other, rule{})
+		f.cluster.network.set(other, target, rule{})
 	}
-	f.group.log("network of node %d is normal again", one)
+	f.cluster.log("network of node %d is normal again", target)
 }

@@ -6,89 +6,89 @@ import (
 	"time"
 )
 
-func (f *faults) kill() {
+func (f *faultInjector) kill() {
 	for _, n := range f.reserve(1) {
 		f.count("kill -9")
-		f.group.log("kill node %d", n.id)
+		f.cluster.log("kill node %d", n.id)
 		n.kill()
-		f.wait(f.between(0, 4000))
-		f.group.log("start node %d", n.id)
-		f.group.start(n)
+		f.wait(f.randomDuration(0, 4000))
+		f.cluster.log("start node %d", n.id)
+		f.cluster.start(n)
 		f.release(n)
 	}
 }
 
-func (f *faults) killAll() {
-	all := f.reserveAll()
-	if all == nil {
+func (f *faultInjector) killAll() {
+	nodes := f.reserveAll()
+	if nodes == nil {
 		return
 	}
 	f.count("kill -9 of all nodes")
-	f.group.log("kill all nodes")
-	for _, n := range all {
+	f.cluster.log("kill all nodes")
+	for _, n := range nodes {
 		n.signal(syscall.SIGKILL)
 	}
-	for _, n := range all {
-		<-n.ended
-		f.wait(f.between(0, 1000))
-		f.group.start(n)
+	for _, n := range nodes {
+		<-n.exited
+		f.wait(f.randomDuration(0, 1000))
+		f.cluster.start(n)
 	}
-	f.group.log("all nodes started")
-	f.release(all...)
+	f.cluster.log("all nodes started")
+	f.release(nodes...)
 }
 
-func (f *faults) restart() {
+func (f *faultInjector) restart() {
 	for _, n := range f.reserve(1) {
 		f.count("stop and start")
-		f.group.log("stop node %d", n.id)
+		f.cluster.log("stop node %d", n.id)
 		n.signal(syscall.SIGTERM)
 		select {
-		case <-n.ended:
+		case <-n.exited:
 		case <-time.After(60 * time.Second):
-			f.group.log("node %d does not stop within 60 s: killed", n.id)
+			f.cluster.log("node %d does not stop within 60 s: killed", n.id)
 			f.count("did not stop within 60 s")
 			n.kill()
 		}
-		f.group.log("start node %d", n.id)
-		f.group.start(n)
+		f.cluster.log("start node %d", n.id)
+		f.cluster.start(n)
 		f.release(n)
 	}
 }
 
-func (f *faults) pause() {
+func (f *faultInjector) pause() {
 	for _, n := range f.reserve(1) {
 		f.count("pause (SIGSTOP)")
-		f.group.log("pause node %d", n.id)
+		f.cluster.log("pause node %d", n.id)
 		n.signal(syscall.SIGSTOP)
-		f.wait(f.between(600, 3500))
+		f.wait(f.randomDuration(600, 3500))
 		n.signal(syscall.SIGCONT)
-		f.group.log("continue node %d", n.id)
+		f.cluster.log("continue node %d", n.id)
 		f.release(n)
 	}
 }
 
 // lag stops a node while the log grows by more than the others keep: it needs a snapshot afterwards.
-func (f *faults) lag() {
+func (f *faultInjector) lag() {
 	for _, n := range f.reserve(1) {
 		f.count("down for longer than the log is kept")
-		f.group.log("kill node %d, for long", n.id)
+		f.cluster.log("kill node %d, for long", n.id)
 		n.kill()
-		f.group.log("start node %d after %d large entries", n.id, f.fillLog(60))
-		f.group.start(n)
+		f.cluster.log("start node %d after %d large entries", n.id, f.fillLog(60))
+		f.cluster.start(n)
 		f.release(n)
 	}
 }
 
 // fillLog writes entries of 250 KB. It returns how many were acknowledged.
-func (f *faults) fillLog(most int) (done int) {
+func (f *faultInjector) fillLog(maxCount int) (acked int) {
 	text := []byte(strings.Repeat("a line that makes the log longer ..\n", 7000))
-	for until := time.Now().Add(6 * time.Second); done < most && time.Now().Before(until); {
-		if all := f.group.available(); len(all) > 0 {
-			a, err := f.group.request(f.http, time.Second, all[f.pick(len(all))], "PUT", "/v1/drafts/dev/filler/default/filler.txt", text)
-			if err == nil && a.status == 200 {
-				done++
+	for deadline := time.Now().Add(6 * time.Second); acked < maxCount && time.Now().Before(deadline); {
+		if nodes := f.cluster.availableNodes(); len(nodes) > 0 {
+			resp, err := f.cluster.request(f.http, time.Second, nodes[f.randomInt(len(nodes))], "PUT", "/v1/drafts/dev/filler/default/filler.txt", text)
+			if err == nil && resp.status == 200 {
+				acked++
 			}
 		}
 	}
-	return done
+	return acked
 }

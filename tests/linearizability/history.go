@@ -14,7 +14,7 @@ type operation struct {
 	ID       int    `json:"id"`
 	Client   int    `json:"client"`
 	Kind     string `json:"kind"` // publish, replace (If-Match), create (If-None-Match), delete, delete-if, read
-	Key      string `json:"key"`
+	Address  string `json:"key"`
 	Expect   int64  `json:"expect,omitempty"` // revision in If-Match
 	Start    int64  `json:"start"`
 	End      int64  `json:"end"`
@@ -28,14 +28,14 @@ type operation struct {
 	unconditional bool  // its condition is ignored, to find a smaller contradiction
 }
 
-func (o *operation) writes() bool { return o.Kind != "read" }
+func (o *operation) isWrite() bool { return o.Kind != "read" }
 
-func (o *operation) deletes() bool { return strings.HasPrefix(o.Kind, "delete") }
+func (o *operation) isDelete() bool { return strings.HasPrefix(o.Kind, "delete") }
 
 func (o *operation) String() string {
-	what := o.Kind
+	description := o.Kind
 	if o.Kind == "replace" || o.Kind == "delete-if" {
-		what += fmt.Sprintf(" (If-Match: %d)", o.Expect)
+		description += fmt.Sprintf(" (If-Match: %d)", o.Expect)
 	}
 	result := fmt.Sprintf("%s, revision %d", o.Outcome, o.Revision)
 	if o.Kind == "read" {
@@ -45,30 +45,30 @@ func (o *operation) String() string {
 	if o.End != math.MaxInt64 {
 		end = fmt.Sprintf("%.3f s", seconds(o.End))
 	}
-	return fmt.Sprintf("op-%d %s -> %s [%.3f s to %s, client %d, nodes %v]", o.ID, what, result, seconds(o.Start), end, o.Client, o.Nodes)
+	return fmt.Sprintf("op-%d %s -> %s [%.3f s to %s, client %d, nodes %v]", o.ID, description, result, seconds(o.Start), end, o.Client, o.Nodes)
 }
 
 func seconds(nanoseconds int64) float64 { return float64(nanoseconds) / 1e9 }
 
 // claim is what a response says about one config without being an operation of the model: that it is complete.
 type claim struct {
-	What     string `json:"what"` // kind of request
+	Source   string `json:"what"` // kind of request
 	Node     int    `json:"node"`
-	Key      string `json:"key"`
+	Address  string `json:"key"`
 	After    int64  `json:"after"`    // the client had everything up to here,
 	UpTo     int64  `json:"up_to"`    // the response has everything up to here,
-	Revision int64  `json:"revision"` // and this is the newest of the config, or 0: nothing after `After`
+	Revision int64  `json:"revision"` // and this is the latest of the config, or 0: nothing after `After`
 	Start    int64  `json:"start"`
 	End      int64  `json:"end"`
 }
 
 // observation is that a config had this content at this revision.
 type observation struct {
-	key      string
+	address  string
 	revision int64
 	value    string // or "sha256:…"
 	deleted  bool
-	by       string
+	source   string
 	at       int64
 }
 
@@ -80,36 +80,36 @@ type violation struct {
 // history is what all clients of a round recorded.
 type history struct {
 	mutex        sync.Mutex
-	began        time.Time
+	startedAt    time.Time
 	operations   []*operation
 	claims       []claim
 	observations []observation
 	violations   []violation
 	unexpected   map[string]int   // responses that no client should get
-	newest       map[string]int64 // revision by config, as far as clients know
-	highest      atomic.Int64     // revision that any client was told
+	latest       map[string]int64 // revision by config, as far as clients know
+	maxRevision  atomic.Int64     // revision that any client was told
 	ids          atomic.Int64
 	requests     atomic.Int64
 }
 
 func newHistory() *history {
-	return &history{began: time.Now(), unexpected: map[string]int{}, newest: map[string]int64{}}
+	return &history{startedAt: time.Now(), unexpected: map[string]int{}, latest: map[string]int64{}}
 }
 
-func (h *history) now() int64 { return int64(time.Since(h.began)) }
+func (h *history) now() int64 { return int64(time.Since(h.startedAt)) }
 
-// violated is for what is wrong at once, without the rest of the history.
-func (h *history) violated(format string, a ...any) {
+// addViolation is for what is wrong at once, without the rest of the history.
+func (h *history) addViolation(format string, args ...any) {
 	now := h.now()
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
-	h.violations = append(h.violations, violation{fmt.Sprintf(format, a...), now, now})
+	h.violations = append(h.violations, violation{fmt.Sprintf(format, args...), now, now})
 }
 
-func (h *history) addUnexpected(what string) {
+func (h *history) addUnexpected(description string) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
-	h.unexpected[what]++
+	h.unexpected[description]++
 }
 
 func (h *history) addOperation(o *operation) {
@@ -138,23 +138,23 @@ func (h *history) addObservation(o observation) {
 	h.observations = append(h.observations, o)
 }
 
-// setKnown remembers a revision that a client was told.
-func (h *history) setKnown(key string, revision int64) {
+// observeRevision remembers a revision that a client was told.
+func (h *history) observeRevision(address string, revision int64) {
 	h.mutex.Lock()
-	if revision > h.newest[key] {
-		h.newest[key] = revision
+	if revision > h.latest[address] {
+		h.latest[address] = revision
 	}
 	h.mutex.Unlock()
 	for {
-		old := h.highest.Load()
-		if revision <= old || h.highest.CompareAndSwap(old, revision) {
+		old := h.maxRevision.Load()
+		if revision <= old || h.maxRevision.CompareAndSwap(old, revision) {
 			return
 		}
 	}
 }
 
-func (h *history) known(key string) int64 {
+func (h *history) latestRevision(address string) int64 {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
-	return h.newest[key]
+	return h.latest[address]
 }

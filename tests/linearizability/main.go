@@ -1,4 +1,4 @@
-// Command linearizability injects faults into a group of three config-center nodes while clients read, write and watch,
+// Command linearizability injects faults into a cluster of three config-center nodes while clients read, write and watch,
 // and checks whether the recorded history is linearizable. See docs/developers/reliability.md.
 package main
 
@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-const maxFailedRounds = 3 // each keeps its folder, a few hundred MB
+const maxFailedRounds = 3 // each keeps its directory, a few hundred MB
 
 func main() {
 	options := options{}
@@ -27,7 +27,7 @@ func main() {
 	flag.StringVar(&options.only, "only", "", "inject only faults whose name contains this")
 	sites := flag.Bool("sites", true, "first check that a client reads its changes at all nodes of its site")
 	flag.Parse()
-	options.length = time.Duration(*seconds) * time.Second
+	options.duration = time.Duration(*seconds) * time.Second
 	if _, err := os.Stat(options.binary); err != nil {
 		fmt.Fprintln(os.Stderr, "no server to test:", err)
 		os.Exit(2)
@@ -35,20 +35,20 @@ func main() {
 	if options.preload == "" {
 		fmt.Println("no disk faults: -disk-faults is not set")
 	}
-	sitesAreWell := !*sites || checkSites(options)
+	sitesOK := !*sites || checkSites(options)
 	total, failed, first := result{}, 0, options.seed
 	for i := 0; i < *rounds && failed < maxFailedRounds; i++ {
-		one := runRound(options)
-		one.print(options)
-		total.add(one)
-		if len(one.violations) > 0 {
+		res := runRound(options)
+		res.print(options)
+		total.add(res)
+		if len(res.violations) > 0 {
 			failed++
 		}
 		options.seed++
 	}
 	fmt.Printf("%d rounds (seeds %d to %d), %d faults injected, %d operations checked, %d violations in %d rounds\n",
-		options.seed-first, first, options.seed-1, total.faults(), total.operations, len(total.violations), failed)
-	if failed > 0 || !sitesAreWell {
+		options.seed-first, first, options.seed-1, total.faultCount(), total.operations, len(total.violations), failed)
+	if failed > 0 || !sitesOK {
 		os.Exit(1)
 	}
 }

@@ -49,7 +49,7 @@ func step(state, input, _ any) (bool, any) {
 	if !allowed && !o.unconditional {
 		return false, s
 	}
-	if o.deletes() {
+	if o.isDelete() {
 		return true, register{Revision: o.Revision}
 	}
 	return true, register{Exists: true, Revision: o.Revision, Value: fmt.Sprintf("op-%d", o.ID)}
@@ -74,7 +74,7 @@ var model = porcupine.Model{
 func isLinearizable(operations []*operation) porcupine.CheckResult {
 	var writes []*operation
 	for _, o := range operations {
-		if o.writes() && o.Outcome == "ok" {
+		if o.isWrite() && o.Outcome == "ok" {
 			writes = append(writes, o)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 // mutateOperations works on the operations of one config.
 func mutateOperations(operations []*operation) (found, missed []string) {
-	fresh := func() []*operation {
+	cloneOps := func() []*operation {
 		var all []*operation
 		for _, o := range operations {
 			copied := *o
@@ -32,30 +32,30 @@ func mutateOperations(operations []*operation) (found, missed []string) {
 			missed = append(missed, name)
 		}
 	}
-	if isLinearizable(fresh()) != porcupine.Ok {
+	if isLinearizable(cloneOps()) != porcupine.Ok {
 		return nil, nil // reported elsewhere
 	}
-	// A strong read returns what was there before the newest write, although that was acknowledged.
-	all := fresh()
+	// A strong read returns what was there before the latest write, although that was acknowledged.
+	all := cloneOps()
 	writes := map[int64]*operation{}
 	for _, o := range all {
-		if o.writes() && o.Outcome == "ok" {
+		if o.isWrite() && o.Outcome == "ok" {
 			writes[o.Revision] = o
 		}
 	}
 	for _, o := range all[len(all)/2:] {
-		now := writes[o.Revision]
-		if o.Kind != "read" || !o.Exists || now == nil || now.End >= o.Start {
+		current := writes[o.Revision]
+		if o.Kind != "read" || !o.Exists || current == nil || current.End >= o.Start {
 			continue
 		}
-		if old := writes[2*now.previous]; old != nil && !old.deletes() {
+		if old := writes[2*current.previous]; old != nil && !old.isDelete() {
 			o.Revision, o.Value = old.Revision, "op-"+strconv.Itoa(old.ID)
 			report("a stale read", all)
 			break
 		}
 	}
 	// A write is acknowledged just before a read that does not see it.
-	all = fresh()
+	all = cloneOps()
 	for i, o := range all[len(all)/2:] {
 		if o.Kind == "read" && o.Exists {
 			lost := &operation{ID: 1 << 30, Client: o.Client, Kind: "publish", Outcome: "ok", Start: o.Start - 2, End: o.Start - 1, Revision: o.Revision + 1}
@@ -65,12 +65,12 @@ func mutateOperations(operations []*operation) (found, missed []string) {
 		}
 	}
 	// Two writes replace the same revision.
-	all = fresh()
+	all = cloneOps()
 	for _, o := range all[len(all)/2:] {
 		if o.Kind == "replace" && o.Outcome == "ok" {
-			twice := *o
-			twice.ID, twice.Revision = 1<<30, o.Revision+1
-			report("two writes that replace the same revision", append(all, &twice))
+			duplicate := *o
+			duplicate.ID, duplicate.Revision = 1<<30, o.Revision+1
+			report("two writes that replace the same revision", append(all, &duplicate))
 			break
 		}
 	}
@@ -83,26 +83,26 @@ func (h *history) mutateReleases(releases map[string][]release) (found, missed [
 	if len(releases) == 0 {
 		return nil, nil
 	}
-	key := sortedKeys(releases)[0]
-	all := releases[key]
+	address := sortedKeys(releases)[0]
+	all := releases[address]
 	at := len(all) / 2
 	for ; at < len(all) && !h.wasAcknowledged(all[at]); at++ {
 	}
 	if at >= len(all)-1 {
 		return nil, nil
 	}
-	without := map[string][]release{key: append(append([]release{}, all[:at]...), all[at+1:]...)}
+	without := map[string][]release{address: append(append([]release{}, all[:at]...), all[at+1:]...)}
 	copied := newHistory()
-	copied.claims = []claim{{What: "mutation", Key: key, After: all[at].Revision, UpTo: all[at+1].Revision}}
+	copied.claims = []claim{{Source: "mutation", Address: address, After: all[at].Revision, UpTo: all[at+1].Revision}}
 	for _, o := range h.operations {
-		if o.Key == key {
-			one := *o
-			copied.operations = append(copied.operations, &one)
+		if o.Address == address {
+			clone := *o
+			copied.operations = append(copied.operations, &clone)
 		}
 	}
 	text := ""
-	for _, one := range copied.check(without).violations {
-		text += one.text + "\n"
+	for _, v := range copied.check(without).violations {
+		text += v.text + "\n"
 	}
 	for name, message := range map[string]string{"a write missing in the end": "an acknowledged write is lost", "a change missing in a response": ": mutation at node"} {
 		if strings.Contains(text, message) {
@@ -114,9 +114,9 @@ func (h *history) mutateReleases(releases map[string][]release) (found, missed [
 	return found, missed
 }
 
-func (h *history) wasAcknowledged(one release) bool {
+func (h *history) wasAcknowledged(rel release) bool {
 	for _, o := range h.operations {
-		if o.writes() && o.Outcome == "ok" && o.Revision == one.Revision && o.End != math.MaxInt64 {
+		if o.isWrite() && o.Outcome == "ok" && o.Revision == rel.Revision && o.End != math.MaxInt64 {
 			return true
 		}
 	}

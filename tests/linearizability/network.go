@@ -54,7 +54,7 @@ func (w *network) processStarted(pid, node int) {
 	w.pids[pid] = node
 }
 
-func (w *network) processEnded(pid int) {
+func (w *network) processExited(pid int) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	delete(w.pids, pid)
@@ -68,9 +68,9 @@ func (w *network) bytesReceived(node int) int64 {
 
 // sender returns the node whose process has the other end of a connection, or 0.
 func (w *network) sender(c net.Conn) int {
-	here, there := c.LocalAddr().(*net.TCPAddr).Port, c.RemoteAddr().(*net.TCPAddr).Port
+	proxyPort, peerPort := c.LocalAddr().(*net.TCPAddr).Port, c.RemoteAddr().(*net.TCPAddr).Port
 	table, _ := os.ReadFile("/proc/net/tcp")
-	local, remote := fmt.Sprintf(":%04X", there), fmt.Sprintf(":%04X", here)
+	local, remote := fmt.Sprintf(":%04X", peerPort), fmt.Sprintf(":%04X", proxyPort)
 	inode := ""
 	for _, line := range strings.Split(string(table), "\n") {
 		f := strings.Fields(line)
@@ -81,10 +81,10 @@ func (w *network) sender(c net.Conn) int {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	for pid, node := range w.pids {
-		folder := "/proc/" + strconv.Itoa(pid) + "/fd"
-		files, _ := os.ReadDir(folder)
+		dir := "/proc/" + strconv.Itoa(pid) + "/fd"
+		files, _ := os.ReadDir(dir)
 		for _, file := range files {
-			if to, _ := os.Readlink(folder + "/" + file.Name()); to == "socket:["+inode+"]" {
+			if to, _ := os.Readlink(dir + "/" + file.Name()); to == "socket:["+inode+"]" {
 				return node
 			}
 		}
@@ -93,7 +93,7 @@ func (w *network) sender(c net.Conn) int {
 }
 
 // serve forwards connections of `proxy` to the node behind it, until the proxy is closed.
-func (w *network) serve(proxy net.Listener, node int, behind string) {
+func (w *network) serve(proxy net.Listener, node int, backend string) {
 	for {
 		c, err := proxy.Accept()
 		if err != nil {
@@ -105,7 +105,7 @@ func (w *network) serve(proxy net.Listener, node int, behind string) {
 				c.Close()
 				return
 			}
-			to, err := net.Dial("tcp", behind)
+			to, err := net.Dial("tcp", backend)
 			if err != nil {
 				c.Close()
 				return

@@ -8,16 +8,18 @@ import (
 	"time"
 )
 
-// ports reserves TCP ports of 127.0.0.1, also while nothing listens on them. The reservation is an abstract Unix socket,
+// portAllocator reserves TCP ports of 127.0.0.1, also while nothing listens on them. The reservation is an abstract Unix socket,
 // as in tests/harness/ports.py; the system releases it when this process ends.
-type ports struct {
+type portAllocator struct {
 	random *rand.Rand
 	locks  []net.Listener
 }
 
-func newPorts() *ports { return &ports{random: rand.New(rand.NewSource(time.Now().UnixNano()))} }
+func newPortAllocator() *portAllocator {
+	return &portAllocator{random: rand.New(rand.NewSource(time.Now().UnixNano()))}
+}
 
-func (p *ports) reserve() int {
+func (p *portAllocator) reserve() int {
 	for {
 		port := 15000 + p.random.Intn(32000-15000) // below the ports that the system gives to connections
 		name := fmt.Sprintf("@config-center test, port %d", port)
@@ -33,7 +35,7 @@ func (p *ports) reserve() int {
 	}
 }
 
-func (p *ports) release() {
+func (p *portAllocator) release() {
 	for _, lock := range p.locks {
 		lock.Close()
 	}

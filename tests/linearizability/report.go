@@ -11,12 +11,12 @@ import (
 	"time"
 )
 
-// eventLog has what was done to the group, and when.
+// eventLog has what was done to the cluster, and when.
 type eventLog struct {
-	mutex  sync.Mutex
-	began  time.Time
-	file   *os.File
-	events []event
+	mutex     sync.Mutex
+	startedAt time.Time
+	file      *os.File
+	events    []event
 }
 
 type event struct {
@@ -24,81 +24,81 @@ type event struct {
 	text string
 }
 
-func (l *eventLog) open(path string, began time.Time) {
+func (l *eventLog) open(path string, startedAt time.Time) {
 	l.file, _ = os.Create(path)
-	l.began = began
+	l.startedAt = startedAt
 }
 
 func (l *eventLog) close() { l.file.Close() }
 
-func (l *eventLog) add(format string, a ...any) {
+func (l *eventLog) add(format string, args ...any) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	one := event{int64(time.Since(l.began)), fmt.Sprintf(format, a...)}
-	l.events = append(l.events, one)
-	fmt.Fprintf(l.file, "%8.3f s  %s\n", seconds(one.at), one.text)
+	e := event{int64(time.Since(l.startedAt)), fmt.Sprintf(format, args...)}
+	l.events = append(l.events, e)
+	fmt.Fprintf(l.file, "%8.3f s  %s\n", seconds(e.at), e.text)
 }
 
 // around returns the events from shortly before the earliest violation until some time after it.
-func (l *eventLog) around(violations []violation) (found []string) {
+func (l *eventLog) around(violations []violation) (lines []string) {
 	first := violation{from: math.MaxInt64}
-	for _, one := range violations {
-		if one.from > 0 && one.from < first.from {
-			first = one
+	for _, v := range violations {
+		if v.from > 0 && v.from < first.from {
+			first = v
 		}
 	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	for i, one := range l.events {
-		isNear := one.at >= first.from-int64(5*time.Second) && one.at <= first.from+int64(10*time.Second)
+	for i, e := range l.events {
+		isNear := e.at >= first.from-int64(5*time.Second) && e.at <= first.from+int64(10*time.Second)
 		if isNear || i >= len(l.events)-10 {
-			found = append(found, fmt.Sprintf("%8.3f s  %s", seconds(one.at), one.text))
+			lines = append(lines, fmt.Sprintf("%8.3f s  %s", seconds(e.at), e.text))
 		}
 	}
-	return found
+	return lines
 }
 
 // result is what is known of one round, or of several.
 type result struct {
-	violations                            []violation
-	counts                                map[string]int
-	operations, requests, unknown, done   int
-	events, claims, undecided             int
-	starts, nodes, snapshots, syncsHeldUp int
-	term                                  int64
-	mutations                             int
-	unexpected                            map[string]int
-	errors, timeline                      []string
-	folder                                string
+	violations                               []violation
+	counts                                   map[string]int
+	operations, requests, unknown, committed int
+	events, claims, undecided                int
+	starts, nodes, snapshots, blockedSyncs   int
+	term                                     int64
+	mutations                                int
+	unexpected                               map[string]int
+	errors, timeline                         []string
+	dir                                      string
 }
 
 func (r *round) result(v verdict, mutations []string) result {
-	one := result{violations: append(r.history.violations, v.violations...), counts: r.faults.counts, operations: v.checked,
-		requests: int(r.history.requests.Load()), unknown: v.unknown, done: v.done, claims: len(r.history.claims), undecided: v.undecided,
-		nodes: len(r.group.nodes), mutations: len(mutations), unexpected: r.history.unexpected, folder: r.folder}
+	res := result{violations: append(r.history.violations, v.violations...), counts: r.faults.counts, operations: v.checked,
+		requests: int(r.history.requests.Load()), unknown: v.unknown, committed: v.committed, claims: len(r.history.claims), undecided: v.undecided,
+		nodes: len(r.cluster.nodes), mutations: len(mutations), unexpected: r.history.unexpected, dir: r.dir}
 	for _, w := range r.watchers {
-		one.events += int(w.events.Load())
+		res.events += int(w.events.Load())
 	}
-	for _, n := range r.group.nodes {
-		one.starts += n.starts
-		one.syncsHeldUp += n.syncsHeldUp
-		log, _ := os.ReadFile(n.folder + ".log")
-		one.snapshots += strings.Count(string(log), "fetching a snapshot from the leader")
-		if s, ok := r.group.status(r.faults.http, n, false); ok && s.Term > one.term {
-			one.term = s.Term
+	for _, n := range r.cluster.nodes {
+		res.starts += n.starts
+		res.blockedSyncs += n.blockedSyncs
+		log, _ := os.ReadFile(n.dir + ".log")
+		res.snapshots += strings.Count(string(log), "fetching a snapshot from the leader")
+		if s, ok := r.cluster.status(r.faults.http, n, false); ok && s.Term > res.term {
+			res.term = s.Term
 		}
 	}
-	if len(one.violations) > 0 {
-		one.errors = r.group.errors()
-		one.timeline = r.events.around(one.violations)
+	if len(res.violations) > 0 {
+		res.errors = r.cluster.lastErrors()
+		res.timeline = r.events.around(res.violations)
 	}
-	return one
+	return res
 }
 
-// errors returns the last error that each node logged.
-func (g *group) errors() (found []string) {
-	for _, n := range g.nodes {
-		log, _ := os.ReadFile(n.folder + ".log")
+// lastErrors returns the last error that each node logged.
+func (c *cluster) lastErrors() (lines []string) {
+	for _, n := range c.nodes {
+		log, _ := os.ReadFile(n.dir + ".log")
 		last := ""
 		for _, line := range strings.Split(string(log), "\n") {
 			if strings.Contains(line, `"level":"error"`) || strings.Contains(line, `"level":"critical"`) {
@@ -106,13 +106,13 @@ func (g *group) errors() (found []string) {
 			}
 		}
 		if last != "" {
-			found = append(found, fmt.Sprintf("node %d: %.600s", n.id, last))
+			lines = append(lines, fmt.Sprintf("node %d: %.600s", n.id, last))
 		}
 	}
-	return found
+	return lines
 }
 
-func (r *result) faults() (sum int) {
+func (r *result) faultCount() (sum int) {
 	for _, count := range r.counts {
 		sum += count
 	}
@@ -133,8 +133,8 @@ func (r *result) add(other result) {
 func (r *result) print(options options) {
 	fmt.Printf("seed %d: %d faults, %d operations, %d violations; %d requests, %d writes without a response (%d of them done), %d events, %d other "+
 		"responses, %d configs undecided; %d starts of %d nodes, %d snapshots sent, %d syncs blocked, term %d, %d errors put into the history and found\n",
-		options.seed, r.faults(), r.operations, len(r.violations), r.requests, r.unknown, r.done, r.events, r.claims, r.undecided, r.starts, r.nodes,
-		r.snapshots, r.syncsHeldUp, r.term, r.mutations)
+		options.seed, r.faultCount(), r.operations, len(r.violations), r.requests, r.unknown, r.committed, r.events, r.claims, r.undecided, r.starts, r.nodes,
+		r.snapshots, r.blockedSyncs, r.term, r.mutations)
 	for _, name := range sortedKeys(r.counts) {
 		fmt.Printf("  %4d  %s\n", r.counts[name], name)
 	}
@@ -145,10 +145,10 @@ func (r *result) print(options options) {
 		return
 	}
 	similar := map[string]int{}
-	for _, one := range r.violations {
-		kind := kindOf(one.text)
+	for _, v := range r.violations {
+		kind := violationKind(v.text)
 		if similar[kind]++; similar[kind] <= 3 {
-			fmt.Println("  VIOLATION: " + one.text)
+			fmt.Println("  VIOLATION: " + v.text)
 		}
 	}
 	for _, kind := range sortedKeys(similar) {
@@ -166,12 +166,14 @@ func (r *result) print(options options) {
 			fmt.Println("    " + line)
 		}
 	}
-	fmt.Printf("  Data folders and logs of the nodes, faults.log and history.json: %s\n", r.folder)
+	fmt.Printf("  Data folders and logs of the nodes, faults.log and history.json: %s\n", r.dir)
 	binary, _ := filepath.Abs(options.binary)
-	fmt.Printf("  Repeat: tests/linearizability/run -seed %d -seconds %.0f (tested: %s)\n", options.seed, options.length.Seconds(), binary)
+	fmt.Printf("  Repeat: tests/linearizability/run -seed %d -seconds %.0f (tested: %s)\n", options.seed, options.duration.Seconds(), binary)
 }
 
-var variable = regexp.MustCompile(`^dev/\S+ |[0-9]+`)
+var variableParts = regexp.MustCompile(`^dev/\S+ |[0-9]+`)
 
-// kindOf returns what violations of one kind have in common.
-func kindOf(text string) string { return fmt.Sprintf("%.40s", variable.ReplaceAllString(text, "")) }
+// violationKind returns what violations of one kind have in common.
+func violationKind(text string) string {
+	return fmt.Sprintf("%.40s", variableParts.ReplaceAllString(text, ""))
+}

@@ -16,27 +16,27 @@ import (
 
 // watcher receives changes from one node after another, and continues where it was.
 type watcher struct {
-	name    string
-	keys    []string // one: that config alone
-	random  *rand.Rand
-	http    *http.Client
-	group   *group
-	history *history
-	at      int64 // revision to continue after
-	mutex   sync.Mutex
-	last    map[string]int64 // newest revision that it received, by config
-	events  atomic.Int64
+	name      string
+	addresses []string // one: that config alone
+	random    *rand.Rand
+	http      *http.Client
+	cluster   *cluster
+	history   *history
+	cursor    int64 // revision to continue after
+	mutex     sync.Mutex
+	last      map[string]int64 // latest revision that it received, by config
+	events    atomic.Int64
 }
 
-func (w *watcher) received(n *node, c change) {
+func (w *watcher) recordChange(n *node, c change) {
 	w.events.Add(1)
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	if c.Revision <= w.last[c.Address] {
-		w.history.violated("%s: node %d sends revision %d of %s after revision %d", w.name, n.id, c.Revision, c.Address, w.last[c.Address])
+		w.history.addViolation("%s: node %d sends revision %d of %s after revision %d", w.name, n.id, c.Revision, c.Address, w.last[c.Address])
 	}
 	w.last[c.Address] = c.Revision
-	seen := observation{key: c.Address, revision: c.Revision, deleted: c.Deleted, by: w.name}
+	seen := observation{address: c.Address, revision: c.Revision, deleted: c.Deleted, source: w.name}
 	if !c.Deleted {
 		seen.value = c.Sha256
 		if len(seen.value) == 64 {
@@ -46,10 +46,10 @@ func (w *watcher) received(n *node, c change) {
 	w.history.addObservation(seen)
 }
 
-func (w *watcher) newest(key string) int64 {
+func (w *watcher) latest(address string) int64 {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	return w.last[key]
+	return w.last[address]
 }
 
 func (w *watcher) run(stop <-chan struct{}, watch func(*watcher, *node) bool) {
@@ -59,7 +59,7 @@ func (w *watcher) run(stop <-chan struct{}, watch func(*watcher, *node) bool) {
 			return
 		default:
 		}
-		all := w.group.available()
+		all := w.cluster.availableNodes()
 		if len(all) == 0 || !watch(w, all[w.random.Intn(len(all))]) {
 			time.Sleep(50 * time.Millisecond)
 		}
@@ -68,27 +68,27 @@ func (w *watcher) run(stop <-chan struct{}, watch func(*watcher, *node) bool) {
 
 // pollOne waits for a change of one config: GET ?after=R&wait=
 func (w *watcher) pollOne(n *node) bool {
-	key, start := w.keys[0], w.history.now()
-	path := fmt.Sprintf("/v1/configs/%s?after=%d&wait=%dms", key, w.at, 200+w.random.Intn(2500))
-	a, err := w.group.request(w.http, 4*time.Second, n, "GET", path, nil)
+	address, start := w.addresses[0], w.history.now()
+	path := fmt.Sprintf("/v1/configs/%s?after=%d&wait=%dms", address, w.cursor, 200+w.random.Intn(2500))
+	resp, err := w.cluster.request(w.http, 4*time.Second, n, "GET", path, nil)
 	if err != nil {
 		return false
 	}
-	revision := parseRevision(a.header.Get("X-Config-Revision"))
+	revision := parseRevision(resp.header.Get("X-Config-Revision"))
 	switch {
-	case a.status == 304: // the config has no change up to the revision in the response
-		w.history.addClaim(claim{What: w.name + ", 304", Node: n.id, Key: key, After: w.at, UpTo: revision, Start: start})
-		if revision < w.at {
-			w.history.violated("%s: node %d goes back from revision %d to %d", w.name, n.id, w.at, revision)
+	case resp.status == 304: // the config has no change up to the revision in the response
+		w.history.addClaim(claim{Source: w.name + ", 304", Node: n.id, Address: address, After: w.cursor, UpTo: revision, Start: start})
+		if revision < w.cursor {
+			w.history.addViolation("%s: node %d goes back from revision %d to %d", w.name, n.id, w.cursor, revision)
 		} else if w.random.Intn(2) == 0 {
-			w.at = revision
+			w.cursor = revision
 		}
-	case a.status == 200:
-		w.received(n, change{Address: key, Revision: revision, Sha256: string(a.body)})
-		w.at = revision
-	case a.status == 404 && revision > 0:
-		w.received(n, change{Address: key, Revision: revision, Deleted: true})
-		w.at = revision
+	case resp.status == 200:
+		w.recordChange(n, change{Address: address, Revision: revision, Sha256: string(resp.body)})
+		w.cursor = revision
+	case resp.status == 404 && revision > 0:
+		w.recordChange(n, change{Address: address, Revision: revision, Deleted: true})
+		w.cursor = revision
 	default:
 		return false
 	}
@@ -98,31 +98,31 @@ func (w *watcher) pollOne(n *node) bool {
 // pollAll waits for changes of all configs: POST /v1/watch
 func (w *watcher) pollAll(n *node) bool {
 	start := w.history.now()
-	body := fmt.Sprintf(`{"wait":"%dms","items":[{"prefix":"%s","revision":%d}]}`, 200+w.random.Intn(2500), prefix, w.at)
-	a, err := w.group.request(w.http, 4*time.Second, n, "POST", "/v1/watch", []byte(body), "Content-Type", "application/json")
-	if err != nil || a.status != 200 {
+	body := fmt.Sprintf(`{"wait":"%dms","items":[{"prefix":"%s","revision":%d}]}`, 200+w.random.Intn(2500), prefix, w.cursor)
+	resp, err := w.cluster.request(w.http, 4*time.Second, n, "POST", "/v1/watch", []byte(body), "Content-Type", "application/json")
+	if err != nil || resp.status != 200 {
 		return false
 	}
-	var with struct {
+	var parsed struct {
 		Revision int64
 		Changes  []change
 	}
-	json.Unmarshal(a.body, &with)
-	if with.Revision < w.at {
-		w.history.violated("%s: node %d goes back from revision %d to %d", w.name, n.id, w.at, with.Revision)
+	json.Unmarshal(resp.body, &parsed)
+	if parsed.Revision < w.cursor {
+		w.history.addViolation("%s: node %d goes back from revision %d to %d", w.name, n.id, w.cursor, parsed.Revision)
 	}
 	found, before := map[string]int64{}, int64(0)
-	for _, one := range with.Changes {
-		if one.Revision <= before {
-			w.history.violated("%s: node %d sends revision %d after %d in one response", w.name, n.id, one.Revision, before)
+	for _, c := range parsed.Changes {
+		if c.Revision <= before {
+			w.history.addViolation("%s: node %d sends revision %d after %d in one response", w.name, n.id, c.Revision, before)
 		}
-		before, found[one.Address] = one.Revision, one.Revision
-		w.received(n, one)
+		before, found[c.Address] = c.Revision, c.Revision
+		w.recordChange(n, c)
 	}
-	for _, key := range w.keys {
-		w.history.addClaim(claim{What: w.name, Node: n.id, Key: key, After: w.at, UpTo: with.Revision, Revision: found[key], Start: start})
+	for _, address := range w.addresses {
+		w.history.addClaim(claim{Source: w.name, Node: n.id, Address: address, After: w.cursor, UpTo: parsed.Revision, Revision: found[address], Start: start})
 	}
-	w.at = with.Revision
+	w.cursor = parsed.Revision
 	return true
 }
 
@@ -131,38 +131,38 @@ func (w *watcher) stream(n *node) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Duration(500+w.random.Intn(7000))*time.Millisecond)
 	defer cancel()
 	var r *http.Request
-	if len(w.keys) == 1 {
-		r, _ = http.NewRequestWithContext(ctx, "GET", n.url("/v1/configs/"+w.keys[0]), nil)
-		r.Header.Set("Last-Event-ID", fmt.Sprint(w.at))
+	if len(w.addresses) == 1 {
+		r, _ = http.NewRequestWithContext(ctx, "GET", n.url("/v1/configs/"+w.addresses[0]), nil)
+		r.Header.Set("Last-Event-ID", fmt.Sprint(w.cursor))
 	} else {
-		body := fmt.Sprintf(`{"items":[{"prefix":"%s","revision":%d}]}`, prefix, w.at)
+		body := fmt.Sprintf(`{"items":[{"prefix":"%s","revision":%d}]}`, prefix, w.cursor)
 		r, _ = http.NewRequestWithContext(ctx, "POST", n.url("/v1/watch"), bytes.NewReader([]byte(body)))
 		r.Header.Set("Content-Type", "application/json")
 	}
 	r.Header.Set("Accept", "text/event-stream")
-	r.Header.Set("Authorization", "Bearer "+w.group.token)
-	a, err := w.http.Do(r)
+	r.Header.Set("Authorization", "Bearer "+w.cluster.token)
+	resp, err := w.http.Do(r)
 	if err != nil {
 		return false
 	}
-	defer a.Body.Close()
-	if a.StatusCode != 200 {
+	defer resp.Body.Close()
+	if resp.StatusCode != 200 {
 		return false
 	}
-	lines := bufio.NewScanner(a.Body)
+	lines := bufio.NewScanner(resp.Body)
 	for lines.Scan() {
 		if !strings.HasPrefix(lines.Text(), "data: ") {
 			continue
 		}
-		var one change
-		if json.Unmarshal([]byte(lines.Text()[len("data: "):]), &one) != nil {
+		var c change
+		if json.Unmarshal([]byte(lines.Text()[len("data: "):]), &c) != nil {
 			continue
 		}
-		if one.Revision <= w.at {
-			w.history.violated("%s: node %d sends revision %d after %d", w.name, n.id, one.Revision, w.at)
+		if c.Revision <= w.cursor {
+			w.history.addViolation("%s: node %d sends revision %d after %d", w.name, n.id, c.Revision, w.cursor)
 		}
-		w.received(n, one)
-		w.at = one.Revision
+		w.recordChange(n, c)
+		w.cursor = c.Revision
 	}
 	return true
 }

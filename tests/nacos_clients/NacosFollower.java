@@ -6,14 +6,14 @@ import java.util.Properties;
 
 /** nacos-client: SERVER GROUP USER PASSWORD. Publishes each content of "counter" as "echo", until its input ends. */
 public class NacosFollower {
-  public static void main(String[] arguments) throws Exception {
+  public static void main(String[] args) throws Exception {
     Properties settings = new Properties();
-    settings.put("serverAddr", arguments[0]);
+    settings.put("serverAddr", args[0]);
     settings.put("namespace", "dev");
-    settings.put("username", arguments[2]);
-    settings.put("password", arguments[3]);
+    settings.put("username", args[2]);
+    settings.put("password", args[3]);
     ConfigService service = NacosFactory.createConfigService(settings);
-    String group = arguments[1];
+    String group = args[1];
     service.addListener("counter", group, new AbstractListener() {
       public void receiveConfigInfo(String content) {
         try {

@@ -4,25 +4,25 @@ import java.util.Properties;
 
 /** nacos-client: SERVER GROUP ACCESS_KEY. Prints each content that it gets, and ends if its value begins with "bad". */
 public class NacosInstance {
-  static void take(String content) {
+  static void onValue(String content) {
     System.out.println(content.strip());
     if (content.startsWith("value=bad")) Runtime.getRuntime().halt(1);
   }
 
-  public static void main(String[] arguments) throws Exception {
+  public static void main(String[] args) throws Exception {
     Properties settings = new Properties();
-    settings.put("serverAddr", arguments[0]);
+    settings.put("serverAddr", args[0]);
     settings.put("contextPath", System.getProperty("contextPath", "nacos"));
     settings.put("namespace", "prod");
     settings.put("username", "key");
-    settings.put("password", arguments[2]);
+    settings.put("password", args[2]);
     AbstractListener listener = new AbstractListener() {
       public void receiveConfigInfo(String content) {
-        take(content);
+        onValue(content);
       }
     };
-    take(NacosFactory.createConfigService(settings)
-        .getConfigAndSignListener("application.properties", arguments[1], 60_000, listener));
+    onValue(NacosFactory.createConfigService(settings)
+        .getConfigAndSignListener("application.properties", args[1], 60_000, listener));
     Thread.currentThread().join();
   }
 }

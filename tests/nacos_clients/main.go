@@ -13,9 +13,9 @@ import (
 	"github.com/nacos-group/nacos-sdk-go/v2/vo"
 )
 
-func same(got, wanted any) {
-	if got != wanted {
-		panic(fmt.Sprintf("%v, not %v", got, wanted))
+func assertEqual(got, want any) {
+	if got != want {
+		panic(fmt.Sprintf("%v, not %v", got, want))
 	}
 }
 
@@ -37,32 +37,32 @@ func main() {
 	config := func(name, content string) vo.ConfigParam {
 		return vo.ConfigParam{DataId: name, Group: group, Content: content}
 	}
-	same(must(client.GetConfig(config("app.yaml", ""))), "greeting: 你好\r\n")
-	same(must(client.PublishConfig(config("written", "1"))), true)
-	same(must(client.GetConfig(config("written", ""))), "1")
-	same(must(client.DeleteConfig(config("written", ""))), true)
-	heard := make(chan string, 10)
-	listened := config("app.yaml", "")
-	listened.OnChange = func(_, _, _, content string) {
+	assertEqual(must(client.GetConfig(config("app.yaml", ""))), "greeting: 你好\r\n")
+	assertEqual(must(client.PublishConfig(config("written", "1"))), true)
+	assertEqual(must(client.GetConfig(config("written", ""))), "1")
+	assertEqual(must(client.DeleteConfig(config("written", ""))), true)
+	events := make(chan string, 10)
+	listenParam := config("app.yaml", "")
+	listenParam.OnChange = func(_, _, _, content string) {
 		if content != "greeting: 你好\r\n" { // the first event is the current content
-			heard <- content
+			events <- content
 		}
 	}
-	if err := client.ListenConfig(listened); err != nil {
+	if err := client.ListenConfig(listenParam); err != nil {
 		panic(err)
 	}
 	fmt.Println("ready")
 	fmt.Scanln()
 	next := func() string {
 		select {
-		case content := <-heard:
+		case content := <-events:
 			return content
 		case <-time.After(60 * time.Second):
 			panic("no change is heard")
 		}
 	}
-	same(next(), "greeting: bye\n")
-	same(must(client.DeleteConfig(config("app.yaml", ""))), true)
-	same(next(), "")
+	assertEqual(next(), "greeting: bye\n")
+	assertEqual(must(client.DeleteConfig(config("app.yaml", ""))), true)
+	assertEqual(next(), "")
 	fmt.Println("done")
 }

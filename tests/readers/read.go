@@ -24,7 +24,7 @@ import (
 	yaml3 "gopkg.in/yaml.v3"
 )
 
-func typed(value any) any {
+func tagTypes(value any) any {
 	switch v := value.(type) {
 	case nil, bool, string:
 		return v
@@ -36,39 +36,39 @@ func typed(value any) any {
 		return map[string]any{"$date": v.Format(time.RFC3339Nano)}
 	case map[string]any:
 		out := map[string]any{}
-		for key, each := range v {
-			out[key] = typed(each)
+		for key, item := range v {
+			out[key] = tagTypes(item)
 		}
 		return out
 	case map[any]any:
 		out := map[string]any{}
-		for key, each := range v {
-			name, isText := key.(string)
-			if !isText {
+		for key, item := range v {
+			name, isString := key.(string)
+			if !isString {
 				name = fmt.Sprintf("!%T %v", key, key)
 			}
-			out[name] = typed(each)
+			out[name] = tagTypes(item)
 		}
 		return out
 	case []any:
 		out := []any{}
-		for _, each := range v {
-			out = append(out, typed(each))
+		for _, item := range v {
+			out = append(out, tagTypes(item))
 		}
 		return out
 	case oneOf:
-		return map[string]any{"$one of": typed([]any(v))}
+		return map[string]any{"$one of": tagTypes([]any(v))}
 	case []map[string]any:
 		out := []any{}
-		for _, each := range v {
-			out = append(out, typed(each))
+		for _, item := range v {
+			out = append(out, tagTypes(item))
 		}
 		return out
 	}
 	return map[string]any{fmt.Sprintf("$%T", value): fmt.Sprint(value)}
 }
 
-func into(unmarshal func([]byte, any) error) func([]byte) (any, error) {
+func mapParser(unmarshal func([]byte, any) error) func([]byte) (any, error) {
 	return func(content []byte) (any, error) {
 		var value map[string]any
 		err := unmarshal(content, &value)
@@ -101,7 +101,7 @@ func (s *settings) values() map[string]any {
 
 var errNotSettings = errors.New("no key of settings")
 
-func intoStruct(unmarshal func([]byte, any) error) func([]byte) (any, error) {
+func structParser(unmarshal func([]byte, any) error) func([]byte) (any, error) {
 	return func(content []byte) (any, error) {
 		var value settings
 		if err := unmarshal(content, &value); err != nil {
@@ -114,7 +114,7 @@ func intoStruct(unmarshal func([]byte, any) error) func([]byte) (any, error) {
 	}
 }
 
-func ofViper(content []byte) (any, error) {
+func parseWithViper(content []byte) (any, error) {
 	v := viper.New()
 	v.SetConfigType("yaml")
 	err := v.ReadConfig(bytes.NewReader(content))
@@ -123,15 +123,15 @@ func ofViper(content []byte) (any, error) {
 
 // Returns all results of many runs, because some depend on the random order of Go's maps: {"$one of": []}.
 // The second of two keys comes first in one of eight runs.
-func repeated(read func([]byte) (any, error)) func([]byte) (any, error) {
+func collectOutcomes(parse func([]byte) (any, error)) func([]byte) (any, error) {
 	return func(content []byte) (any, error) {
 		results := map[string]any{}
 		for range 200 {
-			value, err := read(content)
+			value, err := parse(content)
 			if err != nil {
 				return nil, err
 			}
-			text, _ := json.Marshal(typed(value))
+			text, _ := json.Marshal(tagTypes(value))
 			results[string(text)] = value
 		}
 		all := oneOf{}
@@ -147,21 +147,21 @@ func repeated(read func([]byte) (any, error)) func([]byte) (any, error) {
 
 type oneOf []any
 
-type reader struct {
+type parser struct {
 	format, name string
-	read         func([]byte) (any, error)
+	parse        func([]byte) (any, error)
 }
 
-var readers = []reader{
-	{"yaml", "go-yaml v2", into(yaml2.Unmarshal)},
-	{"yaml", "go-yaml v3", into(yaml3.Unmarshal)},
-	{"yaml", "goccy/go-yaml", into(func(content []byte, value any) error { return goccy.Unmarshal(content, value) })},
-	{"yaml", "viper", repeated(ofViper)},
-	{"toml", "BurntSushi/toml", into(burntsushi.Unmarshal)},
-	{"toml", "go-toml v2", into(pelletier.Unmarshal)},
-	{"toml", "BurntSushi/toml, struct", repeated(intoStruct(burntsushi.Unmarshal))},
-	{"toml", "go-toml v2, struct", repeated(intoStruct(pelletier.Unmarshal))},
-	{"json", "encoding/json, struct", repeated(intoStruct(json.Unmarshal))},
+var parsers = []parser{
+	{"yaml", "go-yaml v2", mapParser(yaml2.Unmarshal)},
+	{"yaml", "go-yaml v3", mapParser(yaml3.Unmarshal)},
+	{"yaml", "goccy/go-yaml", mapParser(func(content []byte, value any) error { return goccy.Unmarshal(content, value) })},
+	{"yaml", "viper", collectOutcomes(parseWithViper)},
+	{"toml", "BurntSushi/toml", mapParser(burntsushi.Unmarshal)},
+	{"toml", "go-toml v2", mapParser(pelletier.Unmarshal)},
+	{"toml", "BurntSushi/toml, struct", collectOutcomes(structParser(burntsushi.Unmarshal))},
+	{"toml", "go-toml v2, struct", collectOutcomes(structParser(pelletier.Unmarshal))},
+	{"json", "encoding/json, struct", collectOutcomes(structParser(json.Unmarshal))},
 	{"json", "encoding/json", func(content []byte) (any, error) {
 		var value any
 		err := json.Unmarshal(content, &value)
@@ -174,27 +174,27 @@ var readers = []reader{
 			return nil, err
 		}
 		value := map[string]any{}
-		for key, each := range all.Map() {
-			value[key] = each
+		for key, item := range all.Map() {
+			value[key] = item
 		}
 		return value, nil
 	}},
 }
 
-func read(r reader, content []byte) (result any) {
+func parse(p parser, content []byte) (result any) {
 	defer func() {
-		if problem := recover(); problem != nil {
-			result = map[string]any{"refuses": fmt.Sprint(problem)}
+		if recovered := recover(); recovered != nil {
+			result = map[string]any{"refuses": fmt.Sprint(recovered)}
 		}
 	}()
-	value, err := r.read(content)
+	value, err := p.parse(content)
 	if err == errNotSettings {
 		return err
 	}
 	if err != nil {
 		return map[string]any{"refuses": err.Error()}
 	}
-	return typed(value)
+	return tagTypes(value)
 }
 
 func main() {
@@ -205,12 +205,12 @@ func main() {
 	for lines.Scan() {
 		fields := strings.Split(lines.Text(), "\t")
 		content, _ := base64.StdEncoding.DecodeString(fields[2])
-		for _, r := range readers {
-			if r.format != fields[1] {
+		for _, p := range parsers {
+			if p.format != fields[1] {
 				continue
 			}
-			if result := read(r, content); result != errNotSettings {
-				out.Encode([]any{r.name, fields[0], result})
+			if result := parse(p, content); result != errNotSettings {
+				out.Encode([]any{p.name, fields[0], result})
 			}
 		}
 	}

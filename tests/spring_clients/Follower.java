@@ -8,8 +8,8 @@ public class Follower {
   @EnableAutoConfiguration
   static class Application {}
 
-  public static void main(String[] arguments) throws Exception {
-    var context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(arguments);
+  public static void main(String[] args) throws Exception {
+    var context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(args);
     for (String last = ""; ; Thread.sleep(500)) {
       String greeting = context.getEnvironment().getProperty("greeting");
       if (!last.equals(greeting)) System.out.println("greeting=" + greeting);

@@ -8,7 +8,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
-/** SERVER FOLDER SERVICE…: each service starts from the server with the values that it has from the files in the folder. */
+/** SERVER DIRECTORY SERVICE…: each service starts from the server with the values that it has from the files in the directory. */
 public class PetClinic {
   @EnableAutoConfiguration
   static class Service {}
@@ -19,10 +19,10 @@ public class PetClinic {
         .run(settings);
   }
 
-  static Set<String> keysFrom(String folder, ConfigurableEnvironment environment) {
+  static Set<String> keysFrom(String directory, ConfigurableEnvironment environment) {
     Set<String> keys = new TreeSet<>();
     for (var source : environment.getPropertySources()) {
-      if (source.getName().contains(folder) && source instanceof EnumerablePropertySource<?> files) {
+      if (source.getName().contains(directory) && source instanceof EnumerablePropertySource<?> files) {
         for (String key : files.getPropertyNames())
           if (!String.valueOf(files.getProperty(key)).contains("${")) keys.add(key);
       }
@@ -30,17 +30,17 @@ public class PetClinic {
     return keys;
   }
 
-  public static void main(String[] arguments) {
-    String server = arguments[0], folder = arguments[1];
-    for (int i = 2; i < arguments.length; ++i) {
-      String name = arguments[i], files = "file:" + folder + "/application.yml,optional:file:" + folder + "/" + name + ".yml";
+  public static void main(String[] args) {
+    String server = args[0], directory = args[1];
+    for (int i = 2; i < args.length; ++i) {
+      String name = args[i], files = "file:" + directory + "/application.yml,optional:file:" + directory + "/" + name + ".yml";
       for (String profile : new String[] {"default", "docker"}) {
         try (var served = start(name, profile, "--spring.config.import=configserver:" + server);
              var local = start(name, profile, "--spring.config.location=" + files, "--spring.cloud.config.enabled=false")) {
-          Set<String> keys = keysFrom(folder, local.getEnvironment());
+          Set<String> keys = keysFrom(directory, local.getEnvironment());
           for (String key : keys) {
-            String here = local.getEnvironment().getProperty(key), there = served.getEnvironment().getProperty(key);
-            if (!Objects.equals(here, there)) throw new AssertionError(name + ", " + profile + ": " + key + " is " + there + ", not " + here);
+            String expected = local.getEnvironment().getProperty(key), actual = served.getEnvironment().getProperty(key);
+            if (!Objects.equals(expected, actual)) throw new AssertionError(name + ", " + profile + ": " + key + " is " + actual + ", not " + expected);
           }
           System.out.println(name + " " + profile + " " + keys.size());
         }

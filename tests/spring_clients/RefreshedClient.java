@@ -44,22 +44,22 @@ public class RefreshedClient {
     }
   }
 
-  static void same(String seen, String wanted) {
-    if (!wanted.equals(seen)) throw new AssertionError(seen + ", not " + wanted);
+  static void assertEqual(String actual, String expected) {
+    if (!expected.equals(actual)) throw new AssertionError(actual + ", not " + expected);
   }
 
-  public static void main(String[] arguments) throws Exception {
+  public static void main(String[] args) throws Exception {
     var refreshed = new CountDownLatch(1);
     ApplicationListener<ApplicationEvent> listener = event -> {
       if (event instanceof RefreshScopeRefreshedEvent) refreshed.countDown();
     };
-    try (var context = new SpringApplicationBuilder(Application.class).listeners(listener).run(arguments)) {
+    try (var context = new SpringApplicationBuilder(Application.class).listeners(listener).run(args)) {
       Greeting greeting = context.getBean(Greeting.class);
-      same(greeting.text(), "hello");
+      assertEqual(greeting.text(), "hello");
       System.out.println("ready");
       if (!refreshed.await(60, TimeUnit.SECONDS)) throw new AssertionError("no refresh");
-      System.in.read(); // the node has its answer
-      same(greeting.text(), "bye");
+      System.in.read(); // the node has its response
+      assertEqual(greeting.text(), "bye");
     }
     System.out.println("done");
   }

@@ -17,8 +17,8 @@ public class SpringClient {
   @EnableAutoConfiguration
   static class Application {}
 
-  static void same(Object seen, Object wanted) {
-    if (!wanted.equals(seen)) throw new AssertionError(seen + ", not " + wanted);
+  static void assertEqual(Object actual, Object expected) {
+    if (!expected.equals(actual)) throw new AssertionError(actual + ", not " + expected);
   }
 
   static ConfigurableApplicationContext start(String server, String application, String profiles) {
@@ -28,26 +28,26 @@ public class SpringClient {
   }
 
   static String values(ConfigurableApplicationContext context, String... keys) {
-    List<String> seen = new ArrayList<>();
-    for (String key : keys) seen.add(context.getEnvironment().getProperty(key));
-    return seen.toString();
+    List<String> actual = new ArrayList<>();
+    for (String key : keys) actual.add(context.getEnvironment().getProperty(key));
+    return actual.toString();
   }
 
-  public static void main(String[] arguments) throws Exception {
-    String server = arguments[0], application = arguments[1];
+  public static void main(String[] args) throws Exception {
+    String server = args[0], application = args[1];
     try (var dev = start(server, application, "dev"); var both = start(server, application, "b,dev")) {
-      same(values(dev, "who", "from", "ref"), "[app-dev, all, app-dev none]");
-      same(Binder.get(dev.getEnvironment()).bind("hosts", Bindable.listOf(String.class)).get(), List.of("z"));
-      same(values(both, "who"), "[app-dev]");
+      assertEqual(values(dev, "who", "from", "ref"), "[app-dev, all, app-dev none]");
+      assertEqual(Binder.get(dev.getEnvironment()).bind("hosts", Bindable.listOf(String.class)).get(), List.of("z"));
+      assertEqual(values(both, "who"), "[app-dev]");
     }
     try (var context = start(server, application, "")) {
-      same(values(context, "who", "greeting", "temporary"), "[app, 你好, 1]");
+      assertEqual(values(context, "who", "greeting", "temporary"), "[app, 你好, 1]");
       System.out.println("ready");
       System.in.read();
       Set<String> changed = context.getBean(ContextRefresher.class).refresh();
       changed.removeIf(key -> key.startsWith("config.client."));
-      same(changed, Set.of("greeting", "temporary"));
-      same(values(context, "greeting", "temporary"), "[bye, null]");
+      assertEqual(changed, Set.of("greeting", "temporary"));
+      assertEqual(values(context, "greeting", "temporary"), "[bye, null]");
     }
     System.out.println("done");
     System.exit(0);

@@ -29,8 +29,8 @@ func check(err error) {
 	}
 }
 
-func ioctl(descriptor int, request, argument uintptr) {
-	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(descriptor), request, argument); errno != 0 {
+func ioctl(fd int, request, argument uintptr) {
+	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(fd), request, argument); errno != 0 {
 		log.Fatal(errno)
 	}
 }
@@ -42,15 +42,15 @@ var request struct { // struct ifreq
 }
 
 // With offloads, the kernel passes up to 64 KiB of a TCP stream at once. That saves most of the processor time.
-func open(name string) *os.File {
+func openTUN(name string) *os.File {
 	const checksums, segmentation = 1, 2 // TUN_F_CSUM, TUN_F_TSO4
-	descriptor, err := syscall.Open("/dev/net/tun", syscall.O_RDWR|syscall.O_NONBLOCK, 0)
+	fd, err := syscall.Open("/dev/net/tun", syscall.O_RDWR|syscall.O_NONBLOCK, 0)
 	check(err)
 	copy(request.name[:], name)
 	request.flags = syscall.IFF_TUN | syscall.IFF_NO_PI | syscall.IFF_VNET_HDR
-	ioctl(descriptor, syscall.TUNSETIFF, uintptr(unsafe.Pointer(&request)))
-	ioctl(descriptor, syscall.TUNSETOFFLOAD, checksums|segmentation)
-	return os.NewFile(uintptr(descriptor), name)
+	ioctl(fd, syscall.TUNSETIFF, uintptr(unsafe.Pointer(&request)))
+	ioctl(fd, syscall.TUNSETOFFLOAD, checksums|segmentation)
+	return os.NewFile(uintptr(fd), name)
 }
 
 func main() {
@@ -60,7 +60,7 @@ func main() {
 	runtime.GOMAXPROCS(1)
 	delay, err := time.ParseDuration(os.Args[2])
 	check(err)
-	device, packets := open(os.Args[1]), make(chan packet, 1<<16)
+	device, packets := openTUN(os.Args[1]), make(chan packet, 1<<16)
 	go func() {
 		buffer := make([]byte, 1<<17)
 		for {
@@ -70,9 +70,9 @@ func main() {
 		}
 	}()
 	go func() {
-		for each := range packets {
-			time.Sleep(time.Until(each.due))
-			_, err := device.Write(each.data)
+		for p := range packets {
+			time.Sleep(time.Until(p.due))
+			_, err := device.Write(p.data)
 			check(err)
 		}
 	}()

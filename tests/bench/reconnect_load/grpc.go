@@ -29,7 +29,7 @@ func field(number byte, content string) string {
 }
 
 // The frames that begin a call and send its first message.
-func (c *client) call(stream uint32, path, kind, body string, flags byte) []byte {
+func (c *client) encodeCall(stream uint32, path, kind, body string, flags byte) []byte {
 	var headers []byte
 	for _, header := range [][2]string{{":method", "POST"}, {":scheme", "https"}, {":path", path},
 		{":authority", *grpcTarget}, {"content-type", "application/grpc"}, {"te", "trailers"}} {
@@ -41,10 +41,10 @@ func (c *client) call(stream uint32, path, kind, body string, flags byte) []byte
 	return append(frame(frameHeaders, flagEndHeaders, stream, headers), frame(frameData, flags, stream, message)...)
 }
 
-// Sends `before` and a unary call, and waits for its successful response.
-func (c *client) ask(before []byte, stream uint32, kind, body string) error {
+// Sends `prefix` and a unary call, and waits for its successful response.
+func (c *client) unaryCall(prefix []byte, stream uint32, kind, body string) error {
 	c.connection.SetDeadline(time.Now().Add(attemptTimeout))
-	c.connection.Write(append(before, c.call(stream, "/Request/request", kind, body, flagEndStream)...))
+	c.connection.Write(append(prefix, c.encodeCall(stream, "/Request/request", kind, body, flagEndStream)...))
 	succeeded := false
 	for {
 		var head [9]byte
@@ -72,7 +72,7 @@ func (c *client) ask(before []byte, stream uint32, kind, body string) error {
 	}
 }
 
-func (c *client) fetchByGrpc() error {
+func (c *client) fetchOverGRPC() error {
 	if err := c.logIn(); err != nil {
 		return err
 	}
@@ -82,11 +82,11 @@ func (c *client) fetchByGrpc() error {
 	}
 	size := binary.BigEndian.AppendUint32(nil, window)
 	preface := append([]byte("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), frame(frameSettings, 0, 0, append([]byte{0, 4}, size...))...)
-	err := c.ask(append(preface, frame(frameWindow, 0, 0, size)...), 1, "ServerCheckRequest", "{}")
-	setup := c.call(3, "/BiRequestStream/requestBiStream", "ConnectionSetupRequest", `{"clientVersion":"reconnect_load"}`, 0)
+	err := c.unaryCall(append(preface, frame(frameWindow, 0, 0, size)...), 1, "ServerCheckRequest", "{}")
+	setup := c.encodeCall(3, "/BiRequestStream/requestBiStream", "ConnectionSetupRequest", `{"clientVersion":"reconnect_load"}`, 0)
 	for i := 0; err == nil && i < len(nacosConfigs); i++ {
 		query := fmt.Sprintf(`{"tenant":"prod","group":"shop","dataId":%q}`, nacosConfigs[i])
-		err = c.ask(setup, uint32(5+2*i), "ConfigQueryRequest", query)
+		err = c.unaryCall(setup, uint32(5+2*i), "ConfigQueryRequest", query)
 		setup = nil
 	}
 	if err != nil {

@@ -35,9 +35,9 @@ const attemptTimeout = 30 * time.Second
 var nacosConfigs = []string{"application.yml", "large.properties"}
 
 var protocols = []struct {
-	name  string
-	fetch func(*client) error
-	retry time.Duration // on average
+	name       string
+	fetch      func(*client) error
+	retryDelay time.Duration // on average
 }{
 	{"/v1", func(c *client) error {
 		return c.get("Authorization: Bearer "+*key, "/v1/configs/prod/shop/default/application.yml",
@@ -56,7 +56,7 @@ var protocols = []struct {
 			"/v1/kv/prod/shop/default/large.properties")
 	}, time.Second},
 	{"Nacos, HTTP", (*client).fetchFromNacos, 5 * time.Second},
-	{"Nacos, gRPC", (*client).fetchByGrpc, 5 * time.Second},
+	{"Nacos, gRPC", (*client).fetchOverGRPC, 5 * time.Second},
 }
 
 type client struct {
@@ -86,8 +86,8 @@ func (c *client) close() {
 	}
 }
 
-// Sends one request, and copies the body of the response to `into`. Any status but 200 is an error.
-func (c *client) request(method, path, header, body string, into io.Writer) error {
+// Sends one request, and copies the body of the response to `dst`. Any status but 200 is an error.
+func (c *client) request(method, path, header, body string, dst io.Writer) error {
 	if c.connection == nil {
 		if err := c.connect(*httpTarget, "http/1.1"); err != nil {
 			return err
@@ -98,7 +98,7 @@ func (c *client) request(method, path, header, body string, into io.Writer) erro
 		header, len(body), body)
 	response, err := http.ReadResponse(c.reader, nil)
 	if err == nil {
-		_, err = io.Copy(into, response.Body)
+		_, err = io.Copy(dst, response.Body)
 	}
 	if err != nil || response.Close {
 		c.close()
@@ -156,7 +156,7 @@ func main() {
 	all := make([]client, *clients) // keeps the connections open until the end
 	var mutex sync.Mutex
 	var running sync.WaitGroup
-	began := time.Now()
+	start := time.Now()
 	for number := range all {
 		c, protocol := &all[number], protocols[number%len(protocols)]
 		c.address = net.IPv4(127, 1, byte(number/250), byte(number%250+1))
@@ -172,24 +172,24 @@ func main() {
 					return
 				}
 				cause := err.Error()
-				givesUp := time.Since(began) > *limit
+				timedOut := time.Since(start) > *limit
 				mutex.Lock()
 				result.Errors[protocol.name+": "+strings.TrimSpace(cause[strings.LastIndex(cause, ":")+1:])]++
 				if attempt == 0 {
 					result.Refused++
 				}
-				if givesUp {
+				if timedOut {
 					result.Unfinished++
 				}
 				mutex.Unlock()
-				if givesUp {
+				if timedOut {
 					return
 				}
-				time.Sleep(time.Duration((0.5 + rand.Float64()) * float64(protocol.retry)))
+				time.Sleep(time.Duration((0.5 + rand.Float64()) * float64(protocol.retryDelay)))
 			}
 		}()
 	}
 	running.Wait()
-	result.Seconds = time.Since(began).Seconds()
+	result.Seconds = time.Since(start).Seconds()
 	json.NewEncoder(os.Stdout).Encode(result)
 }

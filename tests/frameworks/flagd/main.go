@@ -30,7 +30,7 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func show(value any) { fmt.Printf("value %s\n", must(json.Marshal(value))) }
+func printValue(value any) { fmt.Printf("value %s\n", must(json.Marshal(value))) }
 
 // The timer of flagd is internal, and its shortest interval is a second.
 type poller struct{}
@@ -69,7 +69,7 @@ func start(text string) {
 		must(0, flags.SetState(change))
 		free, _ := evaluate(flags, "free")
 		gold, _ := evaluate(flags, "gold")
-		show(map[string]any{"free": free, "gold": gold})
+		printValue(map[string]any{"free": free, "gold": gold})
 	}
 }
 
@@ -101,8 +101,8 @@ func main() {
 	var cases []struct{ Name, Format, Content string }
 	must(0, json.Unmarshal(must(os.ReadFile(os.Args[2])), &cases))
 	verdicts := map[string]string{}
-	for _, each := range cases {
-		verdicts[each.Name] = verdict(each.Format, each.Content)
+	for _, testCase := range cases {
+		verdicts[testCase.Name] = verdict(testCase.Format, testCase.Content)
 	}
-	show(verdicts)
+	printValue(verdicts)
 }

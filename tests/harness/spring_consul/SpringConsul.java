@@ -7,8 +7,8 @@ public class SpringConsul {
   @EnableAutoConfiguration
   static class Application {}
 
-  public static void main(String[] arguments) throws Exception {
-    var context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(arguments);
+  public static void main(String[] args) throws Exception {
+    var context = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE).run(args);
     for (String last = ""; ; Thread.sleep(50)) {
       String value = context.getEnvironment().getProperty("value", "none");
       if (!last.equals(value)) System.out.println("value=" + value);

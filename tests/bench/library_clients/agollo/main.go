@@ -19,7 +19,7 @@ func (listener) OnNewestChange(*storage.FullChangeEvent) {}
 
 func (listener) OnChange(event *storage.ChangeEvent) {
 	if change, ok := event.Changes["greeting"]; ok {
-		measure.Got(fmt.Sprint(change.NewValue))
+		measure.PrintValue(fmt.Sprint(change.NewValue))
 	}
 }
 
@@ -34,6 +34,6 @@ func main() {
 	client.AddChangeListener(listener{})
 	namespace := client.GetConfig("application")
 	read := func() string { return namespace.GetStringValue("greeting", "none") }
-	measure.Got(read())
-	measure.Reads(read)
+	measure.PrintValue(read())
+	measure.TimeReads(read)
 }

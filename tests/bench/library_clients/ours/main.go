@@ -19,6 +19,6 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	client.OnChange(func(c *config) { measure.Got(c.Greeting) })
-	measure.Reads(func() string { return client.Get().Greeting })
+	client.OnChange(func(c *config) { measure.PrintValue(c.Greeting) })
+	measure.TimeReads(func() string { return client.Get().Greeting })
 }

@@ -14,11 +14,11 @@ import org.springframework.context.annotation.*;
 public class Main extends Probe {
   public static class Annotated {
     @NacosConfig(dataId = "limits.properties", group = "shop", key = "most", defaultValue = "-1") volatile int most;
-    volatile String told;
+    volatile String notifiedValue;
 
     @NacosConfigListener(dataId = "limits.properties", group = "shop", key = "most")
     void changed(String value) {
-      told = value;
+      notifiedValue = value;
     }
   }
 
@@ -34,16 +34,16 @@ public class Main extends Probe {
 
   private ConfigurableApplicationContext context;
 
-  protected void start(String[] words) {
-    context = SpringApplication.run(Application.class, words);
+  protected void start(String[] args) {
+    context = SpringApplication.run(Application.class, args);
   }
 
-  protected Object answer(String[] question) {
-    switch (question[0]) {
+  protected Object handle(String[] request) {
+    switch (request[0]) {
       case "@field":
         return context.getBean(Annotated.class).most;
       case "@listener":
-        return context.getBean(Annotated.class).told;
+        return context.getBean(Annotated.class).notifiedValue;
       case "health":
         return context.getBean(NacosConfigHealthIndicator.class).health().getStatus();
       case "routes":
@@ -54,11 +54,11 @@ public class Main extends Probe {
             .collectList()
             .block(Duration.ofSeconds(10));
       default:
-        return context.getEnvironment().getProperty(question[0]);
+        return context.getEnvironment().getProperty(request[0]);
     }
   }
 
-  public static void main(String[] words) throws Exception {
-    new Main().serve(words);
+  public static void main(String[] args) throws Exception {
+    new Main().serve(args);
   }
 }

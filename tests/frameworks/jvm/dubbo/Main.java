@@ -8,7 +8,7 @@ import org.apache.dubbo.config.bootstrap.DubboBootstrap;
 import org.apache.dubbo.registry.client.*;
 import org.apache.dubbo.rpc.model.ApplicationModel;
 
-/** A provider of one service, set up by the system properties dubbo.*. Its first word is the version of the service. */
+/** A provider of one service, set up by the system properties dubbo.*. Its first argument is the version of the service. */
 public class Main extends Probe {
   public interface Greeter {
     String greet(String name);
@@ -37,31 +37,31 @@ public class Main extends Probe {
   private final ServiceConfig<Greeter> service = new ServiceConfig<>();
   private volatile String rule;
 
-  protected void start(String[] words) {
+  protected void start(String[] args) {
     service.setInterface(Greeter.class);
     service.setRef(name -> "hello " + name);
-    if (words.length > 0)
-      service.setVersion(words[0]);
+    if (args.length > 0)
+      service.setVersion(args[0]);
     DubboBootstrap.getInstance().service(service).start();
   }
 
-  protected Object answer(String[] question) {
+  protected Object handle(String[] request) {
     ApplicationModel model = DubboBootstrap.getInstance().getApplicationModel();
-    switch (question[0]) {
+    switch (request[0]) {
       case "exported":
-        return service.getExportedUrls().get(0).getParameter(question[1]);
+        return service.getExportedUrls().get(0).getParameter(request[1]);
       case "follow": // as Dubbo's routers follow their rules
         model.modelEnvironment().getDynamicConfiguration().get().addListener(
-            question[1], "dubbo", event -> rule = event.getChangeType() + " " + event.getContent());
+            request[1], "dubbo", event -> rule = event.getChangeType() + " " + event.getContent());
         return "following";
       case "rule":
         return rule;
       default:
-        return ConfigurationUtils.getProperty(model, question[0]);
+        return ConfigurationUtils.getProperty(model, request[0]);
     }
   }
 
-  public static void main(String[] words) throws Exception {
-    new Main().serve(words);
+  public static void main(String[] args) throws Exception {
+    new Main().serve(args);
   }
 }

@@ -18,14 +18,14 @@ public class Main extends Probe {
                   .start();
   }
 
-  protected Object answer(String[] question) {
-    Argument<?> type = question.length == 1 ? Argument.STRING
-        : question[0].equals("int")         ? Argument.INT
+  protected Object handle(String[] request) {
+    Argument<?> type = request.length == 1 ? Argument.STRING
+        : request[0].equals("int")         ? Argument.INT
                                             : Argument.listOf(String.class);
-    return context.getEnvironment().getProperty(question[question.length - 1], type).orElse(null);
+    return context.getEnvironment().getProperty(request[request.length - 1], type).orElse(null);
   }
 
-  public static void main(String[] words) throws Exception {
-    new Main().serve(words);
+  public static void main(String[] args) throws Exception {
+    new Main().serve(args);
   }
 }

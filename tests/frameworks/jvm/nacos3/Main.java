@@ -34,17 +34,17 @@ public class Main extends Probe {
 
   private ConfigService configs;
 
-  protected void start(String[] w) throws Exception {
+  protected void start(String[] args) throws Exception {
     Properties p = new Properties();
-    p.putAll(Map.of("serverAddr", w[0], "namespace", "prod", "username", w[1], "password", w[2]));
+    p.putAll(Map.of("serverAddr", args[0], "namespace", "prod", "username", args[1], "password", args[2]));
     configs = NacosFactory.createConfigService(p);
   }
 
-  protected Object answer(String[] q) throws Exception {
-    return configs.getConfig(q[1], "shop", 5000);
+  protected Object handle(String[] request) throws Exception {
+    return configs.getConfig(request[1], "shop", 5000);
   }
 
-  public static void main(String[] words) throws Exception {
-    new Main().serve(words);
+  public static void main(String[] args) throws Exception {
+    new Main().serve(args);
   }
 }

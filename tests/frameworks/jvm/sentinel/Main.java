@@ -13,27 +13,27 @@ import java.util.*;
  * KEY. Answers with the limits in force.
  */
 public class Main extends Probe {
-  protected void start(String[] w) {
+  protected void start(String[] args) {
     Converter<String, List<FlowRule>> rules =
         text -> text == null || text.isBlank() ? null : List.of(new Gson().fromJson(text, FlowRule[].class));
     ReadableDataSource<String, List<FlowRule>> source;
-    if (w[0].equals("nacos")) {
+    if (args[0].equals("nacos")) {
       Properties p = new Properties();
-      p.putAll(Map.of("serverAddr", w[1], "namespace", "prod", "username", w[2], "password", w[3]));
-      source = new NacosDataSource<>(p, w[4], w[5], rules);
-    } else if (w[0].equals("apollo")) {
-      source = new ApolloDataSource<>(w[1], w[2], "[]", rules);
+      p.putAll(Map.of("serverAddr", args[1], "namespace", "prod", "username", args[2], "password", args[3]));
+      source = new NacosDataSource<>(p, args[4], args[5], rules);
+    } else if (args[0].equals("apollo")) {
+      source = new ApolloDataSource<>(args[1], args[2], "[]", rules);
     } else {
-      source = new ConsulDataSource<>("127.0.0.1", Integer.parseInt(w[1]), w[2], w[3], 5, rules);
+      source = new ConsulDataSource<>("127.0.0.1", Integer.parseInt(args[1]), args[2], args[3], 5, rules);
     }
     FlowRuleManager.register2Property(source.getProperty());
   }
 
-  protected Object answer(String[] question) {
+  protected Object handle(String[] request) {
     return FlowRuleManager.getRules().stream().map(rule -> (int) rule.getCount()).toList();
   }
 
-  public static void main(String[] words) throws Exception {
-    new Main().serve(words);
+  public static void main(String[] args) throws Exception {
+    new Main().serve(args);
   }
 }

@@ -8,7 +8,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * A Spring Boot application. A question is a prefix, which it binds to a Map of objects; the answer has the type of
+ * A Spring Boot application. A request is a prefix, which it binds to a Map of objects; the response has the type of
  * each value.
  */
 public class Main extends Probe {
@@ -18,20 +18,20 @@ public class Main extends Probe {
 
   private Environment environment;
 
-  protected void start(String[] words) {
-    environment = SpringApplication.run(Application.class, words).getEnvironment();
+  protected void start(String[] args) {
+    environment = SpringApplication.run(Application.class, args).getEnvironment();
   }
 
-  protected Object answer(String[] question) {
+  protected Object handle(String[] request) {
     Map<String, String> types = new TreeMap<>();
     Binder.get(environment)
-        .bind(question[0], Bindable.mapOf(String.class, Object.class))
+        .bind(request[0], Bindable.mapOf(String.class, Object.class))
         .get()
         .forEach((key, value) -> types.put(key, value.getClass().getSimpleName()));
     return types;
   }
 
-  public static void main(String[] words) throws Exception {
-    new Main().serve(words);
+  public static void main(String[] args) throws Exception {
+    new Main().serve(args);
   }
 }
