@@ -42,15 +42,18 @@ var (
 	ErrRejected = errors.New("config-center: request rejected")
 	// ErrRefused means that the config cannot be decoded, or fails a check. The error also wraps that of the check.
 	ErrRefused = errors.New("config-center: config refused")
-	// ErrUnavailable means that no server has answered in time, and that there is no usable copy on disk.
+	// ErrUnavailable means that no server has responded in time, and that there is no usable copy on disk.
 	ErrUnavailable = errors.New("config-center: no server available")
 )
 
 // A Snapshot is the configs of an application at one revision. All readers share what it points to: do not modify it.
 type Snapshot[T any] struct {
-	Value    *T
+	// Value is the decoded config. It is never nil.
+	Value *T
+	// Revision is the revision that the server reported for this snapshot.
 	Revision int64
-	Sources  []string // the names of the merged configs, the one with the highest priority first
+	// Sources names the merged configs, highest priority first.
+	Sources []string
 }
 
 // A Client holds the current config of one application. Its methods are safe for concurrent use.

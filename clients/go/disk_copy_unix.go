@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// readPrivateFile reads only a regular file of this user: in a shared folder, others can create files, links and pipes.
+// readPrivateFile reads only a regular file of this user: in a shared directory, others can create files, links and pipes.
 func readPrivateFile(path string) ([]byte, error) {
 	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NOFOLLOW|syscall.O_NONBLOCK, 0)
 	if err != nil {

@@ -67,6 +67,7 @@ const (
 	rejected
 )
 
+// A pollResult is the outcome of one request.
 type pollResult struct {
 	server     *server
 	health     health
@@ -109,7 +110,8 @@ func newServerPool(s *settings) *serverPool {
 
 func (p *serverPool) disconnect() { p.transport.CloseIdleConnections() }
 
-// poll waits until the current server may be asked, asks it, and chooses the next one. It fails only if ctx ends.
+// poll waits out the current server's backoff, sends it one request, and selects the server for the next one. It
+// returns an error only if ctx is done; other failures are part of the result.
 func (p *serverPool) poll(ctx context.Context, r report, wait time.Duration) (pollResult, error) {
 	server := p.current
 	timer := time.NewTimer(time.Until(server.notBefore))

@@ -16,7 +16,8 @@ import (
 	"unicode"
 )
 
-// Options are the settings of a client. An empty field takes its value from the variable in its comment.
+// Options configures a client. A zero field takes its default. The CONFIG_CENTER_* names are environment variables,
+// which [Open] reads once.
 type Options[T any] struct {
 	// Defaults returns the value that each snapshot is decoded over. It must return new maps, slices and pointers
 	// each time, because decoding writes to them. By default it is the zero value.
@@ -26,22 +27,41 @@ type Options[T any] struct {
 	// name the key in it, but not the value.
 	Check func(*T) error
 
-	Configs  []string // the configs to merge, the last with priority; by default all configs with keys
-	Profiles []string // with "eu", order-eu.yaml has priority over order.yaml
-	Resolve  bool     // replace placeholders such as ${server.port}
+	// Configs lists the configs to merge; later ones override earlier ones. By default, all configs that have keys are
+	// merged.
+	Configs []string
+	// Profiles lists the active profiles. With "eu", order-eu.yaml overrides order.yaml.
+	Profiles []string
+	// Resolve makes the server replace placeholders such as ${server.port}. It is off by default.
+	Resolve bool
 
-	Servers     []string // CONFIG_CENTER_SERVER; by default http://127.0.0.1:8848
-	Token       string   // CONFIG_CENTER_TOKEN: the access key
-	TokenFile   string   // CONFIG_CENTER_TOKEN_FILE: a file with an access key or token, read for each request
-	CAFile      string   // CONFIG_CENTER_CA_FILE: the certificate authorities; by default those of the system
-	CertFile    string   // CONFIG_CENTER_CERT_FILE: a client certificate, read for each connection
-	CertKeyFile string   // CONFIG_CENTER_CERT_KEY_FILE: the key of that certificate
-	Instance    string   // CONFIG_CENTER_INSTANCE: the name for gray releases; by default the host name
-	Labels      []string // CONFIG_CENTER_LABELS: labels for gray releases, such as "blue" and "zone=a"
-	Copies      string   // CONFIG_CENTER_COPIES: the folder of copies, or "none"; by default ~/.cache/config-center
+	// Servers lists the server URLs. It defaults to CONFIG_CENTER_SERVER, then to http://127.0.0.1:8848.
+	Servers []string
+	// Token is the access key. It defaults to CONFIG_CENTER_TOKEN, unless the token file option is set.
+	Token string
+	// TokenFile names a file that holds an access key or token, and is reread for every request. It defaults to
+	// CONFIG_CENTER_TOKEN_FILE.
+	TokenFile string
+	// CAFile names a PEM file of trusted certificate authorities. It defaults to CONFIG_CENTER_CA_FILE, then to the
+	// system's trust store.
+	CAFile string
+	// CertFile names a PEM client certificate. It defaults to CONFIG_CENTER_CERT_FILE.
+	CertFile string
+	// CertKeyFile names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE.
+	CertKeyFile string
+	// Instance identifies this instance in gray releases. It defaults to CONFIG_CENTER_INSTANCE, then to the host name.
+	Instance string
+	// Labels lists labels that gray releases can select, such as "zone=a". It defaults to CONFIG_CENTER_LABELS.
+	Labels []string
+	// Copies names the directory that caches the last accepted snapshot, or is "none" to disable the cache. It defaults
+	// to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
+	Copies string
 
-	StartTimeout time.Duration // how long Open waits for a server before it uses the copy; by default 10 s
-	Logger       *slog.Logger  // by default slog.Default()
+	// StartTimeout limits how long [Open] waits for a server before it falls back to the copy on disk. It defaults to
+	// 10 seconds.
+	StartTimeout time.Duration
+	// Logger receives the client's log messages. It defaults to [slog.Default].
+	Logger *slog.Logger
 }
 
 // settings are the options after variables and defaults have been applied.

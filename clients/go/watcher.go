@@ -99,7 +99,7 @@ func (w *watcher) fetchInitialSnapshot(ctx context.Context) pollResult {
 		if res.snapshot != nil || best.snapshot == nil {
 			best = res
 		}
-		// A server that was not asked yet has the earliest time, so the first requests go to different servers.
+		// A server that was not tried yet has the earliest time, so the first requests go to different servers.
 		if best.health == healthy || (best.snapshot != nil && attempts >= len(w.pool.servers)) {
 			return best
 		}

@@ -45,7 +45,7 @@ std::optional<std::string> read_private_file(const std::string& path) {
 
 void write_private_file(const std::string& path, const std::string& content) {
   for (auto slash = path.find('/', 1); slash != std::string::npos; slash = path.find('/', slash + 1)) {
-    ::mkdir(path.substr(0, slash).c_str(), 0700);  // If a folder is missing afterwards, mkostemp fails.
+    ::mkdir(path.substr(0, slash).c_str(), 0700);  // If a directory is missing afterwards, mkostemp fails.
   }
   std::string temp_path = path + ".XXXXXX";
   const int fd = ::mkostemp(temp_path.data(), O_CLOEXEC);

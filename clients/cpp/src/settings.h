@@ -11,10 +11,10 @@ namespace config_center::detail {
 // and `copies` is empty if they are turned off.
 Settings resolve_settings(Settings settings);
 
-// The path of the request for an application.
+// Returns the URL path for an application such as "prod/shop".
 std::string request_path(const std::string& application);
 
-// The token for the next request, or "" if there is none.
+// Returns the token for the next request, or "" if there is none. It rereads the token file on every call.
 std::string read_token(const Settings& settings);
 
 }  // namespace config_center::detail

@@ -17,6 +17,7 @@ using Clock = std::chrono::steady_clock;
 // Returns the URL of a server with a scheme and without a final slash, or "" if it is invalid.
 std::string normalize_server_url(const std::string& server);
 
+// Escapes `name` for use as one segment of a URL path.
 std::string percent_encode(const std::string& name);
 
 struct Response {
@@ -30,13 +31,15 @@ struct Response {
 // Sends requests on one connection. Only stop() can be called from another thread.
 class Transport {
  public:
-  // The settings must be complete, and outlive this object.
+  // The settings must come from resolve_settings(), and must outlive this object.
   explicit Transport(const Settings& settings);
 
-  // Throws Error of the kind bad_settings if the token or a certificate is unusable.
+  // Blocks until the response arrives, the deadline passes or stop() is called. Network failures are returned in
+  // Response::error. Throws Error of the kind bad_settings if the token or a certificate is unusable.
   Response post(const std::string& url, const std::string& body, Clock::time_point deadline);
+  // Closes the connection and clears the DNS cache, so that the next request can reach another node.
   void disconnect();
-  // Returns false after stop().
+  // Sleeps until the deadline, and returns true. After stop(), it returns false immediately.
   bool sleep_until(Clock::time_point deadline);
   // Ends the current request or sleep, and all later ones.
   void stop();

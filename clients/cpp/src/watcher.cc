@@ -152,7 +152,7 @@ class WatchLoop {
   std::optional<RawSnapshot> fetch_initial_snapshot() {
     const auto deadline = Clock::now() + settings_.start_timeout;
     std::optional<RawSnapshot> stale;
-    // Servers that were not asked yet have the earliest time, so the first requests go to each server once.
+    // Servers that were not tried yet have the earliest time, so the first requests go to each server once.
     for (std::size_t requests = 0; !stale || requests < servers_.size(); ++requests) {
       transport_.sleep_until(std::min(servers_[current_].not_before, deadline));
       if (Clock::now() >= deadline) break;

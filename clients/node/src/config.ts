@@ -3,16 +3,16 @@ import { decode, type DecodeResult, type Frozen, type Schema } from "./decode.js
 import { ConfigError, errorMessage } from "./error.js";
 import { type LogFunction, type Logger, createLog } from "./log.js";
 
-/** The type of the value if there is no schema. */
+/** Describes the value of a config that was opened without a schema. */
 export type Values = Record<string, unknown>;
 
-/** The configs of an application at one revision. It never changes. */
+/** Holds the merged configs of an application at one revision. It is immutable. */
 export interface Snapshot<T> {
   readonly value: Frozen<T>;
   readonly revision: number;
 }
 
-/** The options that a client and a fake have in common. */
+/** Holds the options that `open` and `Fake.open` both accept. */
 export interface ConfigOptions<T> {
   /** Decodes each snapshot, and gives the value its type and defaults. Without it, the value is the plain JSON. */
   schema?: Schema<T>;
@@ -21,28 +21,29 @@ export interface ConfigOptions<T> {
    * The message of the error goes to the server and the log, so leave values out of it.
    */
   check?: (value: Frozen<T>) => void | Promise<void>;
-  /** By default, messages go to standard error. */
+  /** Receives the client's log messages. By default they go to standard error. */
   logger?: Logger;
 }
 
+/** Configures `Config.onChange`. */
 export interface ListenerOptions {
-  /** Removes the listener. */
+  /** Removes the listener when it is aborted. */
   signal?: AbortSignal;
 }
 
-/** The config of a program. `open` and `Fake.open` make one. */
+/** Gives a program its current config. `open` and `Fake.open` create one, and the caller closes it. */
 export interface Config<T = Values> extends AsyncDisposable {
-  /** The last accepted value, deeply frozen. Reads only memory, and also works after `close`. */
+  /** Returns the last accepted value, deeply frozen. It does no I/O, and still works after `close`. */
   readonly value: Frozen<T>;
-  /** The last accepted value with its revision. */
+  /** Returns the last accepted value together with its revision. */
   readonly snapshot: Snapshot<T>;
   /**
    * Calls the listener with the current value before it returns, and then with each new value, in order.
-   * An asynchronous listener is not awaited. An exception or a rejection is logged, and ends nothing.
+   * An asynchronous listener is not awaited. An exception or a rejection is logged, and the listener stays registered.
    * Returns a function that removes the listener.
    */
   onChange(listener: (value: Frozen<T>) => unknown, options?: ListenerOptions): () => void;
-  /** Ends the updates, without waiting for a server or a check. Can be repeated. */
+  /** Stops watching for changes, without waiting for a server or a running check. It is idempotent. */
   close(): Promise<void>;
 }
 

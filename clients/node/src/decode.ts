@@ -1,4 +1,4 @@
-/** Any validator of [Standard Schema](https://standardschema.dev) version 1, such as zod or valibot. */
+/** Matches any [Standard Schema](https://standardschema.dev) version 1 validator, such as zod or valibot. */
 export interface Schema<T> {
   readonly "~standard": {
     readonly validate: (input: unknown) => ValidationResult<T> | Promise<ValidationResult<T>>;
@@ -11,7 +11,7 @@ interface Issue {
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
 }
 
-/** `T`, read-only at every depth. Instances of classes, such as `Date` or `URL`, keep their type. */
+/** Makes `T` deeply read-only. Class instances, such as `Date` or `URL`, keep their type. */
 export type Frozen<T> = T extends readonly unknown[] | Record<string, unknown>
   ? { readonly [K in keyof T]: Frozen<T[K]> }
   : T;

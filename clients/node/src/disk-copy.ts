@@ -3,7 +3,7 @@ import { constants, mkdir, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { parseSnapshot, type RawSnapshot } from "./protocol.js";
 
-/** A copy that cannot be read counts as none. So does a link or a file of another user: the folder can be shared. */
+/** A copy that cannot be read counts as none. So does a link or a file of another user: the directory can be shared. */
 export async function loadDiskCopy(file: string): Promise<RawSnapshot | undefined> {
   try {
     const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);

@@ -1,4 +1,4 @@
-/** The reason why `open` has failed, or why a fake has refused values. */
+/** Reports why `open` failed, or why a fake refused its values. Branch on `code`; `message` is meant for people. */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
 
@@ -7,7 +7,7 @@ export class ConfigError extends Error {
      * - `settings`: an option or a variable is invalid.
      * - `rejected`: the server has rejected the request, for example its access key.
      * - `refusedError`: the schema or the check has refused the values.
-     * - `unavailable`: no server has answered in time, and there is no usable copy on disk.
+     * - `unavailable`: no server has responded in time, and there is no usable copy on disk.
      */
     readonly code: "settings" | "rejected" | "refused" | "unavailable",
     message: string,

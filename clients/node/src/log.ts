@@ -1,4 +1,4 @@
-/** Fits `console`, pino and winston. */
+/** Receives log messages. `console`, pino and winston all implement it. Exceptions that it throws are ignored. */
 export interface Logger {
   info(message: string): void;
   warn(message: string): void;

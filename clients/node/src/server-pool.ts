@@ -17,7 +17,7 @@ interface Server {
   tried: boolean;
 }
 
-/** Chooses the server for each request, and makes the pauses. */
+/** Selects the server for each request, and backs off from servers that fail. Calls to `poll` must not overlap. */
 export class ServerPool {
   /** The last failure or rejection, with its server. */
   lastError: string | undefined;

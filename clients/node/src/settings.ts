@@ -4,33 +4,49 @@ import { join, resolve } from "node:path";
 import type { ConfigOptions, Values } from "./config.js";
 import { ConfigError } from "./error.js";
 
-/** An option has priority over the variable that its comment names. An empty one counts as not set. */
+/**
+ * Configures `open`. A missing or empty option takes its default. The CONFIG_CENTER_* names are environment variables.
+ */
 export interface Options<T = Values> extends ConfigOptions<T> {
-  /** URLs of the servers. `CONFIG_CENTER_SERVER`, by default `http://127.0.0.1:8848`. */
+  /** Lists the server URLs. It defaults to CONFIG_CENTER_SERVER, then to http://127.0.0.1:8848. */
   servers?: readonly string[];
-  /** The access key. `CONFIG_CENTER_TOKEN`. */
+  /** Sets the access key. It defaults to CONFIG_CENTER_TOKEN, unless the token file option is set. */
   token?: string;
-  /** Otherwise a file with an access key or a token. It is read for each request. `CONFIG_CENTER_TOKEN_FILE`. */
+  /**
+   * Names a file that holds an access key or token, and is reread for every request. It defaults to
+   * CONFIG_CENTER_TOKEN_FILE.
+   */
   tokenFile?: string;
-  /** The certificate authorities to trust, as PEM. `CONFIG_CENTER_CA_FILE`, by default those of Node.js. */
+  /**
+   * Names a PEM file of trusted certificate authorities. It defaults to CONFIG_CENTER_CA_FILE, then to the trust store
+   * of Node.js.
+   */
   caFile?: string;
-  /** A client certificate, as PEM. `CONFIG_CENTER_CERT_FILE`. */
+  /** Names a PEM client certificate. It defaults to CONFIG_CENTER_CERT_FILE. */
   certFile?: string;
-  /** The key of the client certificate, as PEM. `CONFIG_CENTER_CERT_KEY_FILE`. */
+  /** Names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE. */
   certKeyFile?: string;
-  /** The name of this instance. `CONFIG_CENTER_INSTANCE`, by default the host name. */
+  /** Identifies this instance in gray releases. It defaults to CONFIG_CENTER_INSTANCE, then to the host name. */
   instance?: string;
-  /** The labels of this instance, such as `["blue", "zone=a"]`. `CONFIG_CENTER_LABELS`. */
+  /** Lists labels that gray releases can select, such as "zone=a". It defaults to CONFIG_CENTER_LABELS. */
   labels?: readonly string[];
-  /** The folder of the copies on disk, or `"none"`. `CONFIG_CENTER_COPIES`, by default `~/.cache/config-center`. */
+  /**
+   * Names the directory that caches the last accepted snapshot, or is "none" to disable the cache. It defaults to
+   * CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
+   */
   copies?: string;
-  /** With `["eu"]`, `order-eu.yaml` has priority over `order.yaml`. */
+  /** Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml. */
   profiles?: readonly string[];
-  /** The configs to merge; the last one has priority. By default, all configs with keys. */
+  /**
+   * Lists the configs to merge; later ones override earlier ones. By default, all configs that have keys are merged.
+   */
   configs?: readonly string[];
-  /** Replaces placeholders such as `${server.port}`. By default, they stay as they are. */
+  /** Makes the server replace placeholders such as ${server.port}. It is off by default. */
   resolve?: boolean;
-  /** How long `open` waits for a server before it uses the copy on disk. By default 10 000 milliseconds. */
+  /**
+   * Limits how many milliseconds `open` waits for a server before it falls back to the copy on disk. It defaults to
+   * 10,000.
+   */
   startTimeoutMs?: number;
   /** Keeps the process alive until `close`, as in `fs.watch`. By default, only a pending `open` does so. */
   persistent?: boolean;

@@ -20,16 +20,18 @@
 
 namespace config_center {
 
-// The configs of an application at one revision.
+// Holds the merged configs of an application at one revision.
 template <class T>
 struct Snapshot {
   T value;
   std::uint64_t revision;
-  bool secret;                       // The value can contain secrets.
-  std::vector<std::string> sources;  // The names of the configs, the one with the highest priority first.
+  // Indicates that the value may contain secrets, and should not be logged.
+  bool secret;
+  // Names the merged configs, highest priority first.
+  std::vector<std::string> sources;
 };
 
-// Owns a listener, and removes it when it is destroyed. It can outlive its client.
+// Keeps a listener registered until it is destroyed. It may outlive its client. It is not thread-safe.
 class [[nodiscard]] Subscription {
  public:
   Subscription() = default;
@@ -40,7 +42,7 @@ class [[nodiscard]] Subscription {
   }
   ~Subscription() { remove(); }
 
-  // The listener is not called again. Waits for listeners that run on another thread.
+  // Unregisters the listener, which is not called again. Blocks while a listener is running on another thread.
   void remove() {
     if (remove_) std::exchange(remove_, nullptr)();
   }
@@ -61,10 +63,10 @@ class Client;
 template <class T>
 [[nodiscard]] Client<T> open(const std::string& application, const Options<T>& options = {});
 
-// Has the current value, and replaces it on its own thread. All methods can be called from any thread, also from a
-// listener. The destructor closes the client, and must not run during on_change(). A client that was moved from can
-// only be destroyed or assigned to.
-// The child of a fork() lacks the thread, and must neither use nor destroy the client.
+// Holds the current value, and updates it from a background thread that it owns. The named methods are thread-safe, and
+// a listener may call them. The destructor closes the client, and must not run during on_change(). A moved-from client
+// may only be destroyed or assigned to. A forked child does not inherit the thread, so it must neither use nor destroy
+// the client.
 template <class T>
 class Client {
  public:
@@ -77,22 +79,22 @@ class Client {
   }
   ~Client() { close(); }
 
-  // The current value, never null. It is immutable, and valid as long as you keep the pointer. This never waits for
-  // the network, the check or a listener.
+  // Returns the current value, which is never null. The value is immutable, and stays valid for as long as the caller
+  // keeps the pointer. This never waits for the network, the check or a listener.
   std::shared_ptr<const T> get() const {
     const auto current = snapshot();
     return {current, &current->value};
   }
 
-  // Like get(), with the revision.
+  // Returns the current value together with its revision, with the same guarantees as get().
   std::shared_ptr<const Snapshot<T>> snapshot() const {
     const std::lock_guard lock(state_->mutex);
     return state_->current;
   }
 
-  // Calls the listener with the current value at once, on this thread, and then with each new value, on the client's
-  // thread. So it misses nothing. Listeners run one at a time, in the order in which they were added; a slow one
-  // delays the next change. Their exceptions are logged.
+  // Calls the listener with the current value on this thread, and then with every new value on the client's thread,
+  // until the returned Subscription is destroyed. Listeners run one at a time in registration order, so a slow one
+  // delays the next update. Exceptions that they throw are logged.
   Subscription on_change(std::function<void(const T&)> listener) const {
     const std::lock_guard lock(state_->listeners_mutex);
     const auto id = state_->next_id++;
@@ -107,8 +109,8 @@ class Client {
     return subscription;
   }
 
-  // Stops following changes; get() keeps its last value. Interrupts a request or a pause, but waits for a check or a
-  // listener that runs on the client's thread. Repeating the call has no effect.
+  // Stops watching for changes; get() keeps returning the last value. This interrupts a pending request or retry delay,
+  // but waits for a check or listener that is running on the client's thread. It is idempotent.
   void close() {
     if (!state_) return;
     state_->closed = true;

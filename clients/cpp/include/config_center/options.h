@@ -8,7 +8,7 @@
 
 namespace config_center {
 
-// Why a client did not start.
+// Reports why open() failed, or why a Fake refused its values. Branch on kind(); what() is meant for people.
 class Error : public std::runtime_error {
  public:
   enum class Kind {
@@ -26,34 +26,56 @@ class Error : public std::runtime_error {
   Kind kind_;
 };
 
+// Gives the severity of a log message.
 enum class Level { info, warning };
 
-// Is called on the client's thread, and on those that call open() and on_change(). Its exceptions are ignored.
+// Receives log messages. It must be thread-safe, because it runs on the client's thread and on threads that call open()
+// or on_change(). Exceptions that it throws are ignored.
 using Logger = std::function<void(Level, const std::string& message)>;
 
-// The options that do not depend on the program's type. An empty one has the value of the variable beside it.
+// Holds the options that do not depend on the value type. An empty member takes its default. The CONFIG_CENTER_* names
+// are environment variables, which open() reads once.
 struct Settings {
-  std::vector<std::string> servers;  // CONFIG_CENTER_SERVER, or http://127.0.0.1:8848
-  std::string token;                 // CONFIG_CENTER_TOKEN, unless token_file is set here
-  std::string token_file;            // CONFIG_CENTER_TOKEN_FILE. It is read for each request.
-  std::string ca_file;               // CONFIG_CENTER_CA_FILE, or the CA certificates of the system
-  std::string cert_file;             // CONFIG_CENTER_CERT_FILE
-  std::string cert_key_file;         // CONFIG_CENTER_CERT_KEY_FILE
-  std::string instance;              // CONFIG_CENTER_INSTANCE, or the host name
-  std::vector<std::string> labels;   // CONFIG_CENTER_LABELS, such as {"blue", "zone=a"}
-  std::string copies;                // CONFIG_CENTER_COPIES: the folder of the copies on disk, or "none"
+  // Lists the server URLs. It defaults to CONFIG_CENTER_SERVER, then to http://127.0.0.1:8848.
+  std::vector<std::string> servers;
+  // Sets the access key. It defaults to CONFIG_CENTER_TOKEN, unless the token file option is set.
+  std::string token;
+  // Names a file that holds an access key or token, and is reread for every request. It defaults to
+  // CONFIG_CENTER_TOKEN_FILE.
+  std::string token_file;
+  // Names a PEM file of trusted certificate authorities. It defaults to CONFIG_CENTER_CA_FILE, then to the system's
+  // trust store.
+  std::string ca_file;
+  // Names a PEM client certificate. It defaults to CONFIG_CENTER_CERT_FILE.
+  std::string cert_file;
+  // Names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE.
+  std::string cert_key_file;
+  // Identifies this instance in gray releases. It defaults to CONFIG_CENTER_INSTANCE, then to the host name.
+  std::string instance;
+  // Lists labels that gray releases can select, such as "zone=a". It defaults to CONFIG_CENTER_LABELS.
+  std::vector<std::string> labels;
+  // Names the directory that caches the last accepted snapshot, or is "none" to disable the cache. It defaults to
+  // CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
+  std::string copies;
 
-  std::vector<std::string> profiles;  // With "eu", order-eu.yaml has priority over order.yaml.
-  std::vector<std::string> configs;   // The configs to merge; the last has priority. By default all with keys.
-  bool resolve = false;               // Replaces placeholders such as ${server.port}.
+  // Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml.
+  std::vector<std::string> profiles;
+  // Lists the configs to merge; later ones override earlier ones. By default, all configs that have keys are merged.
+  std::vector<std::string> configs;
+  // Makes the server replace placeholders such as ${server.port}. It is off by default.
+  bool resolve = false;
+  // Limits how long open() waits for a server before it falls back to the copy on disk. It must be positive.
   std::chrono::milliseconds start_timeout = std::chrono::seconds(10);
-  Logger logger;  // By default, messages go to standard error.
+  // Receives the client's log messages. By default they go to standard error.
+  Logger logger;
 };
 
+// Configures a client. The client copies the options, so they need not outlive the call to open().
 template <class T>
 struct Options : Settings {
-  // Is called before a value is used. Returns why the value is refused, or "" to accept it. An exception also
-  // refuses it. The reason is logged and sent to the server, so it must not contain secrets.
+  // Validates a value before any reader sees it. It returns "" to accept the value, and refuses it by returning a
+  // reason or throwing. The reason is logged and sent to the server, so it must not contain secrets. The check runs on
+  // the calling thread during open(), and on the client's thread afterwards.
   std::function<std::string(const T&)> check;
 };
 

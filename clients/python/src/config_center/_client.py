@@ -21,14 +21,14 @@ _Self = TypeVar("_Self", bound="Client[Any]")
 
 @dataclass(frozen=True)
 class Snapshot(Generic[T]):
-    """The configs of an application at one revision. Its repr leaves the value out."""
+    """Holds the merged configs of an application at one revision. Its repr omits the value, which may be secret."""
 
     value: T = field(repr=False)
     revision: int
     sources: tuple[str, ...]
-    """The names of the merged configs, the one with the highest priority first."""
+    """Names the merged configs, highest priority first."""
     secret: bool
-    """Whether the value contains secrets."""
+    """Indicates that the value may contain secrets, and should not be logged."""
 
 
 @dataclass(eq=False)
@@ -39,7 +39,11 @@ class _Listener(Generic[T]):
 
 
 class Client(Generic[T]):
-    """The current config of an application. `open`, `open_async` and `Fake` create one. Any thread can use it."""
+    """Holds the current config of an application, and is thread-safe.
+
+    `open`, `open_async` and `Fake` create one. Call `close`, or use it as a context manager, to stop its background
+    thread.
+    """
 
     value: T
     """The last accepted value, also after `close`. All threads share it, so do not modify or assign it.
@@ -47,7 +51,7 @@ class Client(Generic[T]):
     A change replaces the value. Keep it in a variable to read several keys of the same revision.
     """
     snapshot: Snapshot[T]
-    """The last accepted value with its revision."""
+    """Holds the last accepted value together with its revision."""
 
     def __init__(self, type: type[T], check: Callable[[T], object] | None, logger: logging.Logger) -> None:
         if inspect.iscoroutinefunction(check):
@@ -79,7 +83,7 @@ class Client(Generic[T]):
         return remove
 
     async def watch(self) -> AsyncGenerator[T, None]:
-        """Yields the current value and then each new one, until `close`. A slow consumer skips to the newest."""
+        """Yields the current value and then each new one, until `close`. A slow consumer skips to the latest."""
         loop, changed = asyncio.get_running_loop(), asyncio.Event()
 
         def wake() -> None:
@@ -103,14 +107,14 @@ class Client(Generic[T]):
     def close(self) -> None:
         """Stops following changes. Can be called again, and from a listener.
 
-        Interrupts a request or a pause. Waits at most one second for a listener that runs.
+        Interrupts a request or a retry delay. Waits at most one second for a listener that runs.
         """
         self._closed = True
         for wake in self._wakeups.copy():
             wake()
 
     async def aclose(self) -> None:
-        """Like `close`, but does not block the event loop."""
+        """Closes the client as `close` does, without blocking the event loop."""
         await asyncio.to_thread(self.close)
 
     def __enter__(self: _Self) -> _Self:
@@ -174,7 +178,10 @@ class Fake(Client[T]):
         self.set(values or {})
 
     def set(self, values: Mapping[str, Any]) -> None:
-        """Replaces all values, and calls the listeners before it returns. RefusedError keeps the old value."""
+        """Replaces all values, and calls the listeners on this thread before it returns.
+
+        If the values are refused, it raises RefusedError and keeps the old value.
+        """
         received = json.loads(json.dumps(dict(values)), parse_float=RawNumber)
         with self._lock:
             self._revision += 1

@@ -21,7 +21,7 @@ _random = random.SystemRandom()  # independent of the program's random.seed()
 
 @dataclass
 class PollResult:
-    """Without a document and an error, nothing has changed."""
+    """Describes the outcome of one request. If it has neither a snapshot nor an error, nothing has changed."""
 
     snapshot: RawSnapshot | None = None
     error: str | None = None
@@ -39,7 +39,7 @@ class _Server:
 
 
 class ServerPool:
-    """For one thread."""
+    """Selects the server for each request, and backs off from servers that fail. It is not thread-safe."""
 
     def __init__(self, settings: Settings) -> None:
         self.transport = Transport(settings)
@@ -52,7 +52,10 @@ class ServerPool:
         return all(server.tried for server in self._servers)
 
     def poll(self, report: dict[str, str | None], *, wait: bool, deadline: float = float("inf")) -> PollResult | None:
-        """Waits until a server may be asked, and sends one request. None after the deadline or an abort."""
+        """Waits out the current server's backoff, and sends it one request.
+
+        Returns None after an abort, or if the deadline, a time.monotonic() value, passes before the request is sent.
+        """
         server = self._current
         delay = max(0, min(server.not_before, deadline) - time.monotonic())
         if self.transport.aborted.wait(delay) or max(server.not_before, time.monotonic()) >= deadline:

@@ -17,40 +17,58 @@ LOGGER = logging.getLogger("config_center")
 
 
 class Options(TypedDict, total=False):
-    """The keyword arguments of `open`. Each has priority over its variable. None or empty counts as not set."""
+    """Lists the keyword arguments of `open`.
+
+    An option that is None or empty takes its default. The CONFIG_CENTER_* names are environment variables.
+    """
 
     servers: str | Sequence[str] | None
-    """URLs. Default: CONFIG_CENTER_SERVER, or http://127.0.0.1:8848."""
+    """Lists the server URLs. It defaults to CONFIG_CENTER_SERVER, then to http://127.0.0.1:8848."""
     token: str | None
-    """The access key. Default: CONFIG_CENTER_TOKEN."""
+    """Sets the access key. It defaults to CONFIG_CENTER_TOKEN, unless the token file option is set."""
     token_file: str | os.PathLike[str] | None
-    """A file with an access key or a token, read for each request. Default: CONFIG_CENTER_TOKEN_FILE."""
+    """Names a file that holds an access key or token, and is reread for every request.
+
+    It defaults to CONFIG_CENTER_TOKEN_FILE.
+    """
     ca_file: str | os.PathLike[str] | None
-    """The certificate authorities to trust. Default: CONFIG_CENTER_CA_FILE, or those of the system."""
+    """Names a PEM file of trusted certificate authorities.
+
+    It defaults to CONFIG_CENTER_CA_FILE, then to the system's trust store.
+    """
     cert_file: str | os.PathLike[str] | None
-    """A client certificate, read for each connection. Default: CONFIG_CENTER_CERT_FILE."""
+    """Names a PEM client certificate. It defaults to CONFIG_CENTER_CERT_FILE."""
     cert_key_file: str | os.PathLike[str] | None
-    """Its key. Default: CONFIG_CENTER_CERT_KEY_FILE."""
+    """Names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE."""
     instance: str | None
-    """The name of this instance. Default: CONFIG_CENTER_INSTANCE, or the host name."""
+    """Identifies this instance in gray releases. It defaults to CONFIG_CENTER_INSTANCE, then to the host name."""
     labels: str | Sequence[str] | None
-    """Such as ["blue", "zone=a"]. Default: CONFIG_CENTER_LABELS."""
+    """Lists labels that gray releases can select, such as "zone=a". It defaults to CONFIG_CENTER_LABELS."""
     copies: str | os.PathLike[str] | None
-    """The folder of the copies on disk, or "none". Default: CONFIG_CENTER_COPIES, or ~/.cache/config-center."""
+    """Names the directory that caches the last accepted snapshot, or is "none" to disable the cache.
+
+    It defaults to CONFIG_CENTER_COPIES, then to config-center in $XDG_CACHE_HOME or ~/.cache.
+    """
     profiles: str | Sequence[str] | None
-    """With ["eu"], order-eu.yaml has priority over order.yaml."""
+    """Lists the active profiles. With "eu", order-eu.yaml overrides order.yaml."""
     configs: str | Sequence[str] | None
-    """The names of the configs to merge; the last one has priority. Default: all configs with keys."""
+    """Lists the configs to merge; later ones override earlier ones.
+
+    By default, all configs that have keys are merged.
+    """
     resolve: bool
-    """Whether the server replaces placeholders such as ${server.port}. Default: False."""
+    """Makes the server replace placeholders such as ${server.port}. It is off by default."""
     start_timeout: float
-    """How many seconds `open` waits for a snapshot. Default: 10."""
+    """Limits how many seconds `open` waits for a server before it falls back to the copy on disk. It defaults to 10."""
     logger: logging.Logger | None
-    """Default: the logger "config_center"."""
+    """Receives the client's log messages. It defaults to the logger "config_center"."""
 
 
 class Settings:
-    """Raises SettingsError. The constructor reads no files, so it can run in an event loop."""
+    """Combines options, environment variables and defaults.
+
+    The constructor raises SettingsError if they are invalid. It reads no files, so it can run in an event loop.
+    """
 
     def __init__(self, application: str, options: Options) -> None:
         if unknown := options.keys() - Options.__annotations__.keys():

@@ -24,7 +24,7 @@ class RawSnapshot:
 
 
 def parse_snapshot(body: bytes) -> RawSnapshot | None:
-    """None if the body is not a snapshot."""
+    """Returns None if the body is not a snapshot."""
     with contextlib.suppress(ValueError, TypeError, KeyError, OverflowError, RecursionError):
         payload = json.loads(body, parse_float=RawNumber)
         cursor, values = payload["cursor"], payload["values"]
@@ -35,6 +35,8 @@ def parse_snapshot(body: bytes) -> RawSnapshot | None:
 
 
 class DiskCopy:
+    """Stores the last accepted snapshot, so that a program can start while no server is reachable."""
+
     def __init__(self, settings: Settings) -> None:
         servers = [url.geturl() for url in settings.servers]
         identity = json.dumps([servers, settings.path, settings.selection, settings.instance, settings.labels])
@@ -44,7 +46,7 @@ class DiskCopy:
         self._logger = settings.logger
 
     def load(self) -> RawSnapshot | None:
-        """None also for a link or a file of another user: the folder can be shared."""
+        """Returns None unless the copy is a valid, regular file of this user, because the directory may be shared."""
         if not self.path:
             return None
         with contextlib.suppress(OSError):
@@ -57,6 +59,7 @@ class DiskCopy:
         return None
 
     def save(self, snapshot: RawSnapshot) -> None:
+        """Replaces the copy atomically. An I/O error is logged, not raised."""
         if not self.path:
             return
         try:

@@ -23,7 +23,10 @@ MAX_BODY_BYTES = 256 << 20
 
 
 class Transport:
-    """For one thread, except `abort`. Deadlines are times of time.monotonic()."""
+    """Sends requests over one connection.
+
+    Only `abort` may be called from another thread. Deadlines are time.monotonic() values.
+    """
 
     def __init__(self, settings: Settings) -> None:
         self.aborted = threading.Event()

@@ -13,7 +13,7 @@
 
 namespace config_center::detail {
 
-// A snapshot that is not decoded yet.
+// Holds a snapshot as the server sent it, before it is decoded into the program's type.
 struct RawSnapshot {
   std::string body;  // JSON with the member "values"
   std::string cursor;
@@ -27,11 +27,12 @@ using ApplyCallback = std::function<std::string(const RawSnapshot&)>;
 
 class WatchLoop;
 
-// Runs the protocol: the start in the constructor, which throws Error, and then the loop on its own thread.
+// Runs the client protocol for one application, and owns the thread that long-polls for changes.
 class Watcher {
  public:
+  // Applies the initial snapshot on the calling thread, and then starts the background thread. Throws Error.
   Watcher(const std::string& application, const Settings& settings, ApplyCallback apply);
-  // Stops the thread. Waits for its end, unless it is the calling thread.
+  // Stops the thread and joins it. When called on that thread, it detaches it instead.
   ~Watcher();
 
   // Stops the thread, and does not wait for it.
@@ -42,9 +43,10 @@ class Watcher {
   std::thread thread_;
 };
 
+// Writes to `logger`, or to standard error if `logger` is empty.
 void log(const Logger& logger, Level level, const std::string& message) noexcept;
 
-// Describes the exception that is being handled, in at least one character.
+// Returns a non-empty description of the exception being handled. It must be called from a catch block.
 std::string current_exception_message();
 
 // Returns valid UTF-8 of at most 300 bytes.

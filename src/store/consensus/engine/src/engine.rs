@@ -1,4 +1,4 @@
-//! One member of a Raft group: a `RawNode` of raft-rs, driven by the rules that it needs.
+//! One member of a Raft cluster: a `RawNode` of raft-rs, driven by the rules that it needs.
 use std::any::Any;
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -13,6 +13,8 @@ use raft::{Config, ProgressState, RawNode, ReadOnlyOption, Ready, StateRole, INV
 use crate::log_storage::LogStorage;
 use crate::rules::{is_enforced, Rule};
 
+/// Drives the Raft state machine of one node. It does no I/O: the caller feeds it ticks and messages, and executes the
+/// batches that `take_ready` returns.
 pub struct Engine {
     pub node: RawNode<LogStorage>,
     /// State of the random number generator for election timeouts. 0: use that of raft-rs.
@@ -33,7 +35,8 @@ pub struct AppliedConfChange {
     pub context: Vec<u8>,
 }
 
-/// What the application has to do, and its number for `on_persisted`.
+/// Lists what the caller must persist, send and apply. Once it is on disk, the caller passes `number` to
+/// `Engine::on_persisted`.
 pub struct ReadyBatch {
     pub number: u64,
     pub vote_changed: bool,
@@ -50,7 +53,8 @@ pub struct ReadyBatch {
 }
 
 impl Engine {
-    /// None: what is on disk is not a log.
+    /// Restores a node from its persisted state. Returns `None` if entries are missing after the snapshot, or if
+    /// raft-rs rejects the configuration. A nonzero `seed` makes election timeouts reproducible.
     pub fn restart(
         mut config: Config,
         seed: u64,
@@ -144,6 +148,7 @@ impl Engine {
             || !is_enforced(Rule::NoTicksBeforePersisted)
     }
 
+    /// Advances the election and heartbeat timers by one tick.
     pub fn tick(&mut self) {
         // A member that has requested a snapshot accepts no entries. In another term the leader may need it to accept
         // some.
@@ -183,11 +188,13 @@ impl Engine {
         }
     }
 
-    /// A follower that has its log and lost what the entries before it had made. False: not now.
+    /// Asks the leader for a snapshot, on a follower that still has its log but has lost its state. Returns false if
+    /// the caller must try again later.
     pub fn request_snapshot(&mut self) -> bool {
         self.pending_snapshot_ready == 0 && self.node.request_snapshot().is_ok()
     }
 
+    /// Processes an encoded message from the node `from`. Malformed and misaddressed messages are dropped.
     pub fn step(&mut self, from: u64, bytes: &Bytes) {
         // Rule: raft-rs panics when an election is started before a received snapshot is on disk. Messages may be
         // lost at any time, so all are dropped until then.
@@ -230,6 +237,7 @@ impl Engine {
         }
     }
 
+    /// Records that all batches up to and including `number` are on disk.
     pub fn on_persisted(&mut self, number: u64) {
         self.node.on_persist_ready(number);
         if self.pending_snapshot_ready != 0 && self.pending_snapshot_ready <= number {
@@ -238,7 +246,7 @@ impl Engine {
         }
     }
 
-    /// The index of the first entry; 0: not accepted.
+    /// Appends entries to the leader's log. Returns the index of the first one, or 0 if the proposal was dropped.
     pub fn propose(&mut self, entries: Vec<Entry>) -> u64 {
         if self.node.raft.state != StateRole::Leader || entries.is_empty() {
             return 0;
@@ -277,12 +285,12 @@ impl Engine {
         !self.node.raft.prs().conf().to_conf_state().voters_outgoing.is_empty()
     }
 
-    /// A membership change is in the log and not applied yet, or the group is in a joint configuration.
+    /// A membership change is in the log and not applied yet, or the cluster is in a joint configuration.
     pub fn has_pending_conf_change(&self) -> bool {
         self.node.raft.has_pending_conf() || self.is_joint()
     }
 
-    /// The index of the change; 0: not accepted.
+    /// Proposes a membership change. Returns its log index, or 0 if the proposal was dropped.
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> u64 {
         // During another change raft-rs answers Ok, and appends an empty entry instead.
         if self.has_pending_conf_change() || change.changes.is_empty() {
@@ -292,6 +300,8 @@ impl Engine {
         self.propose(vec![Entry { entry_type, data: encode(change).into(), ..Default::default() }])
     }
 
+    /// Returns the next batch, or `None` if there is nothing to do. Its committed membership changes are already
+    /// applied.
     pub fn take_ready(&mut self) -> Option<ReadyBatch> {
         if !self.node.has_ready() {
             return None;

@@ -8,7 +8,7 @@ use raft::{Error, GetEntriesContext, RaftState, Storage, StorageError};
 
 use crate::rules::{is_enforced, Rule};
 
-/// The entries after the snapshot, and some before its end for followers that lag behind. The newest may not be on disk
+/// The entries after the snapshot, and some before its end for followers that lag behind. The latest may not be on disk
 /// yet.
 pub struct LogStorage {
     pub hard_state: HardState,
@@ -41,14 +41,14 @@ impl LogStorage {
         self.snapshot = snapshot;
     }
 
-    /// Takes a snapshot of this node, and removes entries up to `until`.
+    /// Stores a local snapshot, and removes the entries that it covers up to and including the index `until`.
     pub fn compact(&mut self, snapshot: Snapshot, until: u64) {
         self.truncate_prefix(until.min(snapshot.get_metadata().index));
         self.snapshot = snapshot;
         self.snapshot_needed.set(false);
     }
 
-    /// Removes entries up to `until`.
+    /// Removes the entries up to and including the index `until`.
     pub fn truncate_prefix(&mut self, until: u64) {
         while self.first <= until {
             let Some(entry) = self.entries.pop_front() else { break };
@@ -110,7 +110,7 @@ impl Storage for LogStorage {
     }
 
     fn snapshot(&self, min_index: u64, to: u64) -> raft::Result<Snapshot> {
-        // Rule: a receiver drops a snapshot that does not list it as a member, without an answer, and the leader would
+        // Rule: a receiver drops a snapshot that does not list it as a member, without a response, and the leader would
         // wait for it forever. So the leader needs a newer snapshot first.
         let metadata = self.snapshot.get_metadata();
         let lists_receiver = is_member(metadata.get_conf_state(), to) || !is_enforced(Rule::SnapshotListsReceiver);

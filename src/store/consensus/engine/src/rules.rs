@@ -1,4 +1,4 @@
-//! Rules that raft-rs needs from its caller and does not check. Without one of them groups lose data or stop.
+//! Rules that raft-rs needs from its caller and does not check. Without one of them clusters lose data or stop.
 //!
 //! With the feature `breakable-rules` a test can break them, one at a time, to show that the simulation notices.
 //! Without that feature `is_enforced` is always true, and the compiler removes the checks.
