@@ -132,40 +132,47 @@ Response Transport::post(const std::string& url, const std::string& body, Clock:
 
 // curl_easy_perform would notice stop() only once a second.
 CURLcode Transport::perform(CURL* request) {
-  CURLMcode state = curl_multi_add_handle(multi_.get(), request);
+  // Only this thread replaces the handle, so it stays valid without the lock, which stop() needs meanwhile.
+  CURLM* const multi = [this] {
+    const MutexLock lock(mutex_);
+    return multi_.get();
+  }();
+  CURLMcode state = curl_multi_add_handle(multi, request);
   int running = 1, queued = 0;
   while (state == CURLM_OK && running && !is_stopped()) {
-    state = curl_multi_perform(multi_.get(), &running);
-    if (state == CURLM_OK && running) state = curl_multi_poll(multi_.get(), nullptr, 0, 10'000, nullptr);
+    state = curl_multi_perform(multi, &running);
+    if (state == CURLM_OK && running) state = curl_multi_poll(multi, nullptr, 0, 10'000, nullptr);
   }
-  const CURLMsg* message = curl_multi_info_read(multi_.get(), &queued);
+  const CURLMsg* message = curl_multi_info_read(multi, &queued);
   const CURLcode result = message ? message->data.result : CURLE_FAILED_INIT;
-  curl_multi_remove_handle(multi_.get(), request);
+  curl_multi_remove_handle(multi, request);
   return result;
 }
 
 // The multi handle owns the connection and the DNS cache.
 void Transport::disconnect() {
   auto fresh = wrap_unique(curl_multi_init(), curl_multi_cleanup);
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   multi_.swap(fresh);
 }
 
 bool Transport::sleep_until(Clock::time_point deadline) {
-  std::unique_lock lock(mutex_);
-  if (deadline > Clock::now()) stop_cv_.wait_until(lock, deadline, [this] { return stopped_; });
+  const MutexLock lock(mutex_);
+  while (!stopped_ && Clock::now() < deadline) {
+    stop_cv_.wait_until(mutex_, deadline);
+  }
   return !stopped_;
 }
 
 void Transport::stop() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   stopped_ = true;
   stop_cv_.notify_all();
   curl_multi_wakeup(multi_.get());
 }
 
 bool Transport::is_stopped() {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return stopped_;
 }
 

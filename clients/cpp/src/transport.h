@@ -3,12 +3,15 @@
 #include <chrono>
 #include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <string>
 
 #include <curl/curl.h>
 
+#include "config_center/detail/mutex.h"
 #include "config_center/options.h"
+
+// This include must come last.
+#include "config_center/detail/annotations_def.h"
 
 namespace config_center::detail {
 
@@ -49,10 +52,13 @@ class Transport {
   CURLcode perform(CURL* request);
 
   const Settings& settings_;
-  std::mutex mutex_;  // Guards stopped_, and the replacement of multi_.
-  std::condition_variable stop_cv_;
-  bool stopped_ = false;
-  std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{nullptr, curl_multi_cleanup};
+  Mutex mutex_;
+  std::condition_variable_any stop_cv_;
+  bool stopped_ CONFIG_CENTER_GUARDED_BY(mutex_) = false;
+  std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_ CONFIG_CENTER_GUARDED_BY(mutex_){nullptr,
+                                                                                                curl_multi_cleanup};
 };
 
 }  // namespace config_center::detail
+
+#include "config_center/detail/annotations_undef.h"

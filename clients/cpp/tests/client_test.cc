@@ -12,6 +12,10 @@
 #include <config_center/client.h>
 #include <gtest/gtest.h>
 
+#if defined(CONFIG_CENTER_ANNOTATION) || defined(CONFIG_CENTER_GUARDED_BY)
+#error "client.h leaks its annotation macros. End it by including annotations_undef.h."
+#endif
+
 namespace shop {
 
 struct Pool {

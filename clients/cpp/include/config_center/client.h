@@ -6,7 +6,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <thread>
 #include <utility>
@@ -15,8 +14,12 @@
 #include <nlohmann/json.hpp>
 
 #include "config_center/detail/decoder.h"
+#include "config_center/detail/mutex.h"
 #include "config_center/detail/watcher.h"
 #include "config_center/options.h"
+
+// This include must come last.
+#include "config_center/detail/annotations_def.h"
 
 namespace config_center {
 
@@ -71,7 +74,8 @@ template <class T>
 class Client {
  public:
   Client(Client&&) noexcept = default;
-  Client& operator=(Client other) noexcept {
+  // Closes this client, and takes over the other. No other thread may use either of them meanwhile.
+  Client& operator=(Client other) noexcept CONFIG_CENTER_NO_THREAD_SAFETY_ANALYSIS {
     close();
     state_.swap(other.state_);
     watcher_.swap(other.watcher_);
@@ -88,7 +92,7 @@ class Client {
 
   // Returns the current value together with its revision, with the same guarantees as get().
   std::shared_ptr<const Snapshot<T>> snapshot() const {
-    const std::lock_guard lock(state_->mutex);
+    const detail::MutexLock lock(state_->mutex);
     return state_->current;
   }
 
@@ -96,7 +100,7 @@ class Client {
   // until the returned Subscription is destroyed. Listeners run one at a time in registration order, so a slow one
   // delays the next update. Exceptions that they throw are logged.
   Subscription on_change(std::function<void(const T&)> listener) const {
-    const std::lock_guard lock(state_->listeners_mutex);
+    const detail::MutexLock lock(state_->listeners_mutex);
     const auto id = state_->next_id++;
     const auto entry = std::make_shared<Listener>(std::move(listener));
     state_->listeners.emplace(id, entry);
@@ -114,14 +118,15 @@ class Client {
   void close() {
     if (!state_) return;
     state_->closed = true;
-    std::unique_lock lock(state_->mutex);
+    // This is destroyed after the lock is released, because its destructor waits for listeners, which can call get().
+    std::unique_ptr<detail::Watcher> watcher;
+    const detail::MutexLock lock(state_->mutex);
     if (state_->subscribing_thread == std::this_thread::get_id()) {
       // The client's thread can be waiting for this listener, so only the destructor waits for that thread.
       if (watcher_) watcher_->stop();
       return;
     }
-    const auto watcher = std::move(watcher_);
-    lock.unlock();  // The destructor of the watcher waits for listeners, which can call get().
+    watcher = std::move(watcher_);
   }
 
  private:
@@ -145,10 +150,10 @@ class Client {
       } catch (...) {
         return detail::truncate_reason(detail::current_exception_message());
       }
-      const std::lock_guard lock(listeners_mutex);
+      const detail::MutexLock lock(listeners_mutex);
       auto old = next;  // The old value is destroyed after the readers' mutex is released.
       {
-        const std::lock_guard readers_lock(mutex);
+        const detail::MutexLock readers_lock(mutex);
         if (!closed) current.swap(old);
       }
       // A copy, because a listener can add and remove listeners.
@@ -167,7 +172,7 @@ class Client {
     }
 
     void remove_listener(std::uint64_t id) {
-      const std::lock_guard lock(listeners_mutex);
+      const detail::MutexLock lock(listeners_mutex);
       const auto removed = listeners.extract(id);  // Its destructor can remove further listeners.
     }
 
@@ -175,29 +180,33 @@ class Client {
     const Logger logger;
 
     std::atomic<bool> closed = false;
-    std::atomic<std::thread::id> subscribing_thread{
-        std::thread::id()};  // The thread that runs a listener in on_change().
+    // Identifies the thread that is running a listener inside on_change(), if any.
+    std::atomic<std::thread::id> subscribing_thread{std::thread::id()};
 
-    std::mutex mutex;  // Guards current and watcher_. It is held only to copy a pointer.
-    std::shared_ptr<const Snapshot<T>> current;
+    detail::Mutex mutex;  // It is held only briefly, and never while user code runs.
+    std::shared_ptr<const Snapshot<T>> current CONFIG_CENTER_GUARDED_BY(mutex);
 
     using Listeners = std::map<std::uint64_t, std::shared_ptr<Listener>>;
-    std::recursive_mutex listeners_mutex;  // Guards the next two members, and is held while listeners run.
-    Listeners listeners;
-    std::uint64_t next_id = 0;
+    detail::RecursiveMutex listeners_mutex;  // It is held while listeners run, and is acquired before `mutex`.
+    Listeners listeners CONFIG_CENTER_GUARDED_BY(listeners_mutex);
+    std::uint64_t next_id CONFIG_CENTER_GUARDED_BY(listeners_mutex) = 0;
   };
 
   explicit Client(const Options<T>& options) : state_(std::make_shared<State>(options)) {}
 
   std::shared_ptr<State> state_;
-  std::unique_ptr<detail::Watcher> watcher_;
+  std::unique_ptr<detail::Watcher> watcher_ CONFIG_CENTER_GUARDED_BY(state_->mutex);
 };
 
 template <class T>
 Client<T> open(const std::string& application, const Options<T>& options) {
   Client<T> client(options);
-  client.watcher_ = std::make_unique<detail::Watcher>(
+  auto watcher = std::make_unique<detail::Watcher>(
       application, options, [state = client.state_](const auto& raw) { return state->apply(raw); });
+  {
+    const detail::MutexLock lock(client.state_->mutex);
+    client.watcher_ = std::move(watcher);
+  }
   return client;
 }
 
@@ -217,8 +226,8 @@ class Fake : public Client<T> {
   // Replaces all values, and returns after the listeners. The revision starts at 1, and counts the calls. If the
   // values are refused, the old ones stay, and this throws Error with the reason as its message.
   void set(const nlohmann::json& values) {
-    const auto state = this->state_;
-    const std::lock_guard lock(state->listeners_mutex);
+    const auto state = this->state_;  // This keeps the mutex alive if a listener destroys the fake.
+    const detail::MutexLock lock(this->state_->listeners_mutex);
     detail::RawSnapshot raw;
     raw.body = "{\"values\":" + (values.is_null() ? "{}" : values.dump()) + "}";  // set({}) passes null.
     raw.revision = ++revision_;
@@ -226,7 +235,9 @@ class Fake : public Client<T> {
   }
 
  private:
-  std::uint64_t revision_ = 0;
+  std::uint64_t revision_ CONFIG_CENTER_GUARDED_BY(this->state_->listeners_mutex) = 0;
 };
 
 }  // namespace config_center
+
+#include "config_center/detail/annotations_undef.h"
