@@ -45,7 +45,7 @@ type Options[T any] struct {
 	// CAFile names a PEM file of trusted certificate authorities. It defaults to CONFIG_CENTER_CA_FILE, then to the
 	// system's trust store.
 	CAFile string
-	// CertFile names a PEM client certificate. It defaults to CONFIG_CENTER_CERT_FILE.
+	// CertFile names a PEM client certificate, reread for each connection. It defaults to CONFIG_CENTER_CERT_FILE.
 	CertFile string
 	// CertKeyFile names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE.
 	CertKeyFile string

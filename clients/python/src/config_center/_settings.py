@@ -37,7 +37,7 @@ class Options(TypedDict, total=False):
     It defaults to CONFIG_CENTER_CA_FILE, then to the system's trust store.
     """
     cert_file: str | os.PathLike[str] | None
-    """Names a PEM client certificate. It defaults to CONFIG_CENTER_CERT_FILE."""
+    """Names a PEM client certificate, reread for each connection. It defaults to CONFIG_CENTER_CERT_FILE."""
     cert_key_file: str | os.PathLike[str] | None
     """Names the certificate's unencrypted PEM key. It defaults to CONFIG_CENTER_CERT_KEY_FILE."""
     instance: str | None
