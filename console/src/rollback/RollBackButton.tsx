@@ -8,14 +8,14 @@ import { texts } from "./texts";
 
 export interface OfRevision {
   revision: number;
-  place?: string | undefined; // only the revision's configs there, such as prod/shop
+  scope?: string | undefined; // only the revision's configs there, such as prod/shop
 }
 
-export function RollBackDialog({ revision, place, close }: OfRevision & { close: () => void }) {
+export function RollBackDialog({ revision, scope, close }: OfRevision & { close: () => void }) {
   const title = useTexts(texts)("of_revision", { revision });
   return (
     <Modal opened onClose={close} title={title} size="lg">
-      <RollBackForm target={{ revision, scope: place }} title={title} close={close} />
+      <RollBackForm target={{ revision, scope }} title={title} close={close} />
     </Modal>
   );
 }
