@@ -43,7 +43,7 @@ async function openWatched(path: string) {
   const page = await console.open("/search");
   const requested: string[] = [];
   page.on("request", (request) => {
-    const found = /\/v1\/(?:releases|configs|drafts|unseal|merged|explain)\/([^?]+)/.exec(request.url());
+    const found = /\/v1\/(?:releases|configs|drafts|decrypt|merged|explain)\/([^?]+)/.exec(request.url());
     if (found) requested.push(found[1]!);
   });
   await goTo(page, path);
